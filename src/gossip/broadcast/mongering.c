@@ -6,6 +6,7 @@
 
 #include "base/heap.h"
 #include "base/mem.h"
+#include "base/now.h"
 #include "gossip/settings.h"
 #include "gossip/state/news.h"
 #include "wire/limits.h"
@@ -28,11 +29,18 @@ struct hot {
  * others are configured differently. */
 #define FEEDBACK_COPY_COUNT_MAX 128
 
+/* The first round is early by up to this, so that nodes do not run in step. */
+#define JITTER_MAX_US (1 * SECOND_US)
+
 void
 mongering_init(struct mongering *mongering, const struct settings *settings,
 	const struct store *store, const struct members *members, struct outbox *outbox,
 	struct prng *prng, uint64_t now_us)
 {
+	uint64_t jitter_us = settings->gossip_interval_us < JITTER_MAX_US
+				     ? settings->gossip_interval_us
+				     : JITTER_MAX_US;
+
 	*mongering = (struct mongering){
 		.settings = settings,
 		.store = store,
@@ -45,8 +53,8 @@ mongering_init(struct mongering *mongering, const struct settings *settings,
 	 * same. */
 	if (settings->strategy == STRATEGY_PLUMTREE)
 		return;
-	mongering->round_at_us =
-		now_us + prng_below(prng, settings->gossip_interval_us);
+	mongering->round_at_us = now_us + settings->gossip_interval_us - jitter_us +
+				 prng_below(prng, jitter_us);
 	table_set_seed(&mongering->by_hash, prng_next(prng));
 }
 
