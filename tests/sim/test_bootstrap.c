@@ -109,14 +109,16 @@ await_key(size_t host, uint64_t span_us)
 /* Without seeds, with itself as the seed, or beside other empty hosts. */
 START_TEST(empty_hosts_wait_for_the_operator)
 {
+	size_t count = _i < 2 ? 1 : 3;
+
 	begin(_i, _i > 0);
 	world->is_unattended = true;
-	while (world->count < (_i < 2 ? 1 : 3))
+	while (world->count < count)
 		world_add(world);
 	world_run(world, 600 * SECOND_US);
 	for (size_t i = 0; i < world->count; i++)
 		ck_assert_int_eq(scene_status(world, i).sync_state, SYNC_NO_CLUSTER);
-	ck_assert_int_eq(bootstrap((size_t)_i % world->count), ERR_OK);
+	ck_assert_int_eq(bootstrap((size_t)_i % count), ERR_OK);
 	await_cluster(SECOND_US);
 	ck_assert(world_run_until(world, world_has_stable_voters, NULL, SECOND_US));
 	ck_assert_int_eq(bootstrap(0), ERR_DUPLICATE);

@@ -271,14 +271,15 @@ END_TEST
 START_TEST(a_host_that_is_restored_to_before_the_first_list_asks_for_it)
 {
 	struct path path = scene_local();
-	struct host *restored = NULL;
+	struct host *restored;
 
 	world = world_new(&path, (uint64_t)_i);
 	world->records = true;
 	world->settings.keeps = true;
 	world->settings.seed_count = 5;
-	while (world->count < 5)
-		restored = world_add(world);
+	while (world->count < 4)
+		world_add(world);
+	restored = world_add(world);
 	host_remember(restored);
 	await_voters(world);
 	world_run(world, 10 * SECOND_US);
