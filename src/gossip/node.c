@@ -474,7 +474,8 @@ measure_neighbours(struct node *node)
 		if (!member_needs_measuring(member))
 			continue;
 		probes_start(&node->probes, PROBE_MEASURE, member, node->now.mono_us);
-		probes_on_request(&node->probes, member, node->now.mono_us);
+		probes_on_request(
+			&node->probes, member, member->heard_us, node->now.mono_us);
 	}
 }
 

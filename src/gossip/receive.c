@@ -454,6 +454,8 @@ static void
 on_quorum(
 	struct node *node, const struct arrival *arrival, const struct message *message)
 {
+	if (message->type == MESSAGE_VOTE || message->type == MESSAGE_CHANGED)
+		arrival->member->voted_us = node->now.mono_us;
 	if (message->type == MESSAGE_PROPOSE &&
 		key_check(message->settle.key) != ERR_OK)
 		node->drops.counts[DROP_RECORD]++;

@@ -359,6 +359,28 @@ START_TEST(a_voter_that_gives_no_votes_is_not_counted)
 }
 END_TEST
 
+/* With zones and wrong clocks, the regular probes can miss a member for many seconds.
+ */
+START_TEST(a_deaf_voter_that_keeps_sending_is_found_by_the_requests_to_it)
+{
+	struct host *user;
+
+	world = voting_world(3, 1);
+	user = find_voter(world, 0);
+	for (size_t i = 0; i < world->count; i++)
+		world->hosts[i]->node->probes.round_at_us = now_us() + 60 * SECOND_US;
+	break_host(find_voter(world, 2), BREAKAGE_DEAF);
+	for (unsigned i = 0; i < 100; i++) {
+		scene_write(world, bad.host->index, "heartbeat", "value", 0);
+		ck_assert_int_eq(
+			finish(user, begin(user, write_of("key", "value")), SECOND_US),
+			ERR_OK);
+		run_for(STEP_US);
+	}
+	ck_assert_uint_eq(view_of(user).tolerated_count, 0);
+}
+END_TEST
+
 /* Its vote is not lost, and it has promises that an override would ignore. */
 START_TEST(a_full_disk_does_not_let_forget_override_the_voters)
 {
@@ -536,6 +558,8 @@ main(void)
 	tcase_add_test(core, a_deaf_host_that_waits_for_a_lock_blocks_nobody);
 	tcase_add_loop_test(
 		core, a_voter_that_gives_no_votes_is_not_counted, 0, TOTAL_FAULT_COUNT);
+	tcase_add_test(
+		core, a_deaf_voter_that_keeps_sending_is_found_by_the_requests_to_it);
 	tcase_add_test(core, voters_with_slow_disks_are_not_taken_for_silent);
 	tcase_add_test(core, a_full_disk_does_not_let_forget_override_the_voters);
 	tcase_add_loop_test(core,

@@ -124,7 +124,7 @@ reach_tick(struct reach *reach, uint64_t now_us)
 		if (holder->has || member == NULL || !member_is_live(member))
 			continue;
 		outbox_put(reach->outbox, &member->address, &message);
-		probes_on_request(reach->probes, member, now_us);
+		probes_on_request(reach->probes, member, member->heard_us, now_us);
 		asked_count++;
 	}
 	if (reach->next < reach->count) {

@@ -75,7 +75,8 @@ struct member {
 	uint64_t direct_us; /* when it last responded to a direct ping; 0 = never */
 	uint64_t direct_retry_us; /* when a direct ping is due, while it has a relay */
 	uint64_t sought_us;       /* when the last PROBE_FIND began; 0 = never */
-	uint64_t requested_us;    /* the first request since it was last heard */
+	uint64_t voted_us;        /* its last VOTE or CHANGED; 0 = never */
+	uint64_t requested_us;    /* the first request since its last response */
 	uint32_t request_count;   /* since then */
 	uint32_t direct_failures; /* since it got a relay */
 	uint32_t direct_acks;     /* since the last of those */

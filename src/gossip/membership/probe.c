@@ -371,12 +371,13 @@ probes_find(struct probes *probes, const struct member *member, uint64_t interva
 }
 
 void
-probes_on_request(struct probes *probes, const struct member *member, uint64_t now_us)
+probes_on_request(struct probes *probes, const struct member *member,
+	uint64_t responded_us, uint64_t now_us)
 {
 	struct member *asked = members_find(probes->members, member->short_id);
 	uint64_t verify_us = probes_verify_time_us(probes, member, now_us);
 
-	if (asked->heard_us >= asked->requested_us) {
+	if (responded_us >= asked->requested_us) {
 		asked->requested_us = now_us;
 		asked->request_count = 0;
 	}

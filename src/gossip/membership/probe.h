@@ -178,10 +178,10 @@ bool probes_challenge(struct probes *probes, enum probe_kind kind,
 bool probes_find(struct probes *probes, const struct member *member,
 	uint64_t interval_us, uint64_t now_us);
 
-/* A request that needs a response was sent to the member. Looks for another path if
- * several such requests stay unanswered. */
-void probes_on_request(
-	struct probes *probes, const struct member *member, uint64_t now_us);
+/* A request was sent to the member, which last responded at `responded_us`. Looks for
+ * another path if several requests stay unanswered. */
+void probes_on_request(struct probes *probes, const struct member *member,
+	uint64_t responded_us, uint64_t now_us);
 
 /* Starts a PROBE_DIRECT, unless one is running. `relay` may be NULL. */
 void probes_try_direct(struct probes *probes, struct member *member,

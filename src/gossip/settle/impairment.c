@@ -177,10 +177,11 @@ impairment_tick(struct voters *voters)
 	for (size_t i = 0; i < voters->list.count; i++) {
 		struct member *member = members_find(
 			voters->host->members, voters->list.voters[i].member);
+		bool is_live = member != NULL && member_is_live(member);
 
-		if (member != NULL && member_is_live(member) && member->no_streams)
+		if (is_live && member->no_streams)
 			connect_again(voters, &voters->seats[i], member);
-		if (member != NULL && member_is_live(member) && voters->is_void[i])
+		if (is_live && voters->is_void[i])
 			ask_again(voters, &voters->seats[i], member);
 		watch(voters, &voters->seats[i], member);
 	}

@@ -95,9 +95,10 @@ post_send(struct post *post, uint64_t member, const struct message *message)
 		push(&post->local, (struct envelope){.member = member}, message);
 	} else if (to != NULL) {
 		outbox_put(post->host->outbox, &to->address, message);
+		/* A voter that receives nothing may still send other packets. */
 		if (is_request(message))
-			probes_on_request(
-				post->host->probes, to, post->host->now->mono_us);
+			probes_on_request(post->host->probes, to, to->voted_us,
+				post->host->now->mono_us);
 	}
 }
 
