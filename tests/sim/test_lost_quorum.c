@@ -83,6 +83,35 @@ START_TEST(hosts_that_stop_together_leave_a_quorum)
 }
 END_TEST
 
+/* It leaves in each stage of the change, and exits at once or keeps responding. */
+START_TEST(a_host_that_stops_while_it_becomes_a_voter_leaves_a_quorum)
+{
+	const struct change_run *change;
+
+	world = voting_world(1, 1);
+	ck_assert_int_eq(quorum_write(world->hosts[0], "first", QUORUM_US), ERR_OK);
+	change = &world->hosts[0]->node->quorum.leader.change;
+	world_add(world);
+	while (change->stage == CHANGE_IDLE)
+		world_run(world, 10);
+	for (int i = 0; i < _i / 2 && change->stage != CHANGE_IDLE; i++) {
+		enum change_stage stage = change->stage;
+
+		while (change->stage == stage)
+			world_run(world, 10);
+	}
+	if (_i % 2 == 0) {
+		stop_cleanly(world, 1, 1);
+	} else {
+		node_leave(world->hosts[1]->node, host_now(world->hosts[1]));
+		traffic_settle(world->hosts[1]);
+		world_run(world, LEAVING_US);
+		host_stop(world->hosts[1]);
+	}
+	expect_acknowledged(world->hosts[0], "first");
+}
+END_TEST
+
 START_TEST(after_a_shutdown_of_all_any_majority_has_a_quorum)
 {
 	world = voting_world(3, (uint64_t)_i);
@@ -321,6 +350,9 @@ main(void)
 	tcase_add_loop_test(
 		core, after_a_staged_shutdown_the_last_host_must_return, 0, 6);
 	tcase_add_loop_test(core, hosts_that_stop_together_leave_a_quorum, 0, 6);
+	tcase_add_loop_test(core,
+		a_host_that_stops_while_it_becomes_a_voter_leaves_a_quorum, 0,
+		2 * CHANGE_DECIDING);
 	tcase_add_loop_test(
 		core, after_a_shutdown_of_all_any_majority_has_a_quorum, 0, 6);
 	tcase_add_loop_test(core,

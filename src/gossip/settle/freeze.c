@@ -7,6 +7,7 @@
 #include "base/backoff.h"
 #include "base/heap.h"
 #include "gossip/membership/members.h"
+#include "gossip/membership/self.h"
 #include "gossip/settle/impairment.h"
 #include "gossip/settle/leases.h"
 #include "gossip/settle/post.h"
@@ -194,19 +195,24 @@ static enum change_result
 answer_as_target(struct promises *promises, struct member *coordinator,
 	const struct message *request, struct message *response)
 {
+	const struct quorum_host *host = promises->voters->host;
+
 	/* The coordinator may know an earlier vote, and would propose it for ever. */
 	if (!voters_has_vote(promises->voters, &request->change.next))
 		voters_tell(promises->voters, coordinator->short_id, false);
-	if (!may_take_copy(promises->voters, request))
+	/* A node that is about to exit could not hand its new vote over. */
+	if (!may_take_copy(promises->voters, request) ||
+		(host->self->is_leaving && !host->self->is_detained))
 		return CHANGE_REJECTED;
 	if (request->change.step == CHANGE_FETCH &&
-		request->change.stamp == store_checksum(promises->voters->host->store))
+		request->change.stamp == store_checksum(host->store))
 		return CHANGE_DONE;
 	if (request->change.step == CHANGE_FETCH)
 		return fetch(promises->voters, coordinator, request->change.ticket,
 			response);
 	promises_inherit(promises, request->change.stamp);
 	leases_write(promises->leases, &request->change.page);
+	promises->voters->nominated_until_us = host->now->mono_us + FREEZE_US;
 	response->change.page = request->change.page;
 	return CHANGE_DONE;
 }

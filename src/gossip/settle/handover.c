@@ -50,6 +50,13 @@ is_needed(const struct leader *leader)
 	return count >= voter_list_majority(&voters->list);
 }
 
+/* Whether a change may be about to make this node a voter. */
+static bool
+is_nominated(const struct leader *leader)
+{
+	return leader_now_us(leader) < leader->voters->nominated_until_us;
+}
+
 /* Drops impaired voters until the sound ones are a majority, if there are any. */
 static void
 drop_impaired(const struct voters *voters, struct voter_list *next)
@@ -85,7 +92,8 @@ void
 handover_act(struct leader *leader)
 {
 	struct self *self = leader_host(leader)->self;
-	bool is_done = !is_needed(leader) && leader->change.stage != CHANGE_DECIDING;
+	bool is_done = !is_needed(leader) && !is_nominated(leader) &&
+		       leader->change.stage != CHANGE_DECIDING;
 	struct voter_list next;
 
 	/* Others that leave at the same time are known once they have been told. */
@@ -113,7 +121,8 @@ leader_leave(struct leader *leader)
 	if (self->is_leaving)
 		return;
 	self->is_detained = !self->keeps_vote &&
-			    voters_has_vote(leader->voters, &leader->voters->list);
+			    (voters_has_vote(leader->voters, &leader->voters->list) ||
+				    is_nominated(leader));
 	leader->leaving_us = leader_now_us(leader);
 	self_leave(self, *leader_host(leader)->now);
 	if (self->is_detained || self->keeps_vote)

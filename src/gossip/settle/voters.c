@@ -286,6 +286,7 @@ adopt(struct voters *voters, const struct voter_list *list)
 	memset(voters->is_void, 0, sizeof(voters->is_void));
 	memset(voters->is_foreign, 0, sizeof(voters->is_foreign));
 	voters->list = *list;
+	voters->nominated_until_us = 0;
 	voters->version++;
 	thaw(voters);
 	update_seats(voters);

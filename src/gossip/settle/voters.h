@@ -72,6 +72,9 @@ struct voters {
 	bool is_sealed;         /* it has read the leases */
 	uint64_t thawed_ballot; /* of the last attempt that was given up */
 
+	/* It has taken the copy as a new voter, and expects the decision until then. */
+	uint64_t nominated_until_us;
+
 	bool is_restored; /* there was a row */
 	bool was_single;  /* of a former id, whose list never had another voter */
 	/* The voter has reported a rival list, or for `is_void` another vote ID. */
