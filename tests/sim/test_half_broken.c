@@ -4,6 +4,7 @@
 #include <stdcountof.h>
 #include <stdio.h>
 
+#include "gossip/settle/freeze.h"
 #include "gossip/sync/pull.h"
 #include "sim/runs/half_broken.h"
 #include "voting.h"
@@ -359,8 +360,32 @@ START_TEST(a_voter_that_gives_no_votes_is_not_counted)
 }
 END_TEST
 
-/* With zones and wrong clocks, the regular probes can miss a member for many seconds.
- */
+/* The socket of the stalled voter has room for the freeze, but not for the thaw. */
+START_TEST(a_voter_that_freezes_after_the_attempt_has_ended_is_thawed)
+{
+	struct leader *leader;
+	struct voter_list same;
+	struct host *late;
+
+	world = voting_world(2, 1);
+	leader = &find_voter(world, 0)->node->quorum.leader;
+	late = find_voter(world, 1);
+	same = leader->voters->list;
+	same.id = (struct list_id){0};
+	host_stall(late);
+	change_begin(&leader->change, CHANGE_KIND_NORMAL, &same, 0, 0);
+	traffic_settle(find_voter(world, 0));
+	world_run(world, STEP_US);
+	late->waiting_datagrams = STALL_DATAGRAM_COUNT_MAX;
+	while (leader->change.stage != CHANGE_IDLE)
+		world_run(world, MS_US);
+	world_run(world, STEP_US);
+	host_resume(late);
+	ck_assert_int_eq(quorum_write(late, "value", FREEZE_US / 10), ERR_OK);
+}
+END_TEST
+
+/* With zones and wrong clocks, regular probes can miss a member for many seconds. */
 START_TEST(a_deaf_voter_that_keeps_sending_is_found_by_the_requests_to_it)
 {
 	struct host *user;
@@ -560,6 +585,8 @@ main(void)
 		core, a_voter_that_gives_no_votes_is_not_counted, 0, TOTAL_FAULT_COUNT);
 	tcase_add_test(
 		core, a_deaf_voter_that_keeps_sending_is_found_by_the_requests_to_it);
+	tcase_add_test(
+		core, a_voter_that_freezes_after_the_attempt_has_ended_is_thawed);
 	tcase_add_test(core, voters_with_slow_disks_are_not_taken_for_silent);
 	tcase_add_test(core, a_full_disk_does_not_let_forget_override_the_voters);
 	tcase_add_loop_test(core,

@@ -478,8 +478,17 @@ change_receive(
 	enum change_result result = message->change.result;
 	struct party *party;
 
-	if (change->stage == CHANGE_IDLE || message->change.ballot != change->ballot)
+	if (message->change.ballot != change->ballot)
 		return;
+	if (change->stage == CHANGE_IDLE) {
+		/* A source that was stalled may have received the freeze, but no thaw.
+		 */
+		if (change->failure_count > 0 && step == CHANGE_FREEZE &&
+			result == CHANGE_DONE)
+			send_step(
+				change, &(struct party){.member = member}, CHANGE_THAW);
+		return;
+	}
 	party = find(
 		step == CHANGE_FREEZE ? &change->sources : parties_of(change), member);
 	if (party == NULL || party->has_failed ||
