@@ -13,6 +13,7 @@
 #include "base/hash.h"
 #include "base/heap.h"
 #include "base/mem.h"
+#include "base/min_max.h"
 #include "base/now.h"
 #include "base/size.h"
 #include "gossip/broadcast/merge.h"
@@ -367,7 +368,7 @@ cluster_new(const struct options *options, const char *strategy, uint64_t seed)
 	for (uint64_t i = 0; i < options->nodes; i++) {
 		world_run_to(world, i * START_US / options->nodes);
 		cluster_add(world, options);
-		if (i == options->slow)
+		if (i == min(options->slow, options->nodes - 1))
 			host_bootstrap(world->hosts[i]);
 	}
 	cluster_introduce(world, options->views);
