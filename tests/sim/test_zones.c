@@ -290,7 +290,7 @@ START_TEST(repeated_searches_for_a_zone_send_little_at_a_time)
 	for (int i = 0; i < 20; i++) {
 		measurement_count = 0;
 		world_run(world, 9 * SECOND_US);
-		ck_assert_uint_le(measurement_count, 8);
+		ck_assert_uint_le(measurement_count, 4);
 		total += measurement_count;
 	}
 	ck_assert_uint_gt(total, 0);

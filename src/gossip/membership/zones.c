@@ -27,7 +27,7 @@
 
 /* After a search has failed, the next ones measure only in one of so many rounds. They
  * will probably fail too, and should not dominate the traffic of an idle node. */
-#define RETRY_ROUND_COUNT 6
+#define RETRY_ROUND_COUNT 10
 
 /* The time until the next search. It doubles with each one. */
 #define REST_US (15 * SECOND_US)
