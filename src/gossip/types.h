@@ -4,6 +4,7 @@
 #include "base/address.h"
 #include "base/bytes.h"
 #include "base/err.h"
+#include "base/now.h"
 #include "gossip/settings.h"
 
 /*
@@ -90,6 +91,9 @@ enum member_state {
 	MEMBER_LEFT,
 	MEMBER_STATE_COUNT, /* not a state */
 };
+
+/* Members that said goodbye are forgotten sooner than those that may come back. */
+#define LEFT_LIFE_MS (3600 * SECOND_MS)
 
 /* --- remembered peers, see membership/remembered.h --- */
 

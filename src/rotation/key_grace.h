@@ -45,7 +45,7 @@ struct absentee {
 	uint64_t key;
 	char name[WIRE_NAME_LEN_MAX + 1];
 	bool is_released;         /* it has returned, or was forgotten */
-	uint64_t record_until_us; /* the uptime at which its record expires, or 0 */
+	uint64_t record_until_us; /* the uptime from which its record may end, or 0 */
 };
 
 struct graces {

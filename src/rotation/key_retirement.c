@@ -9,6 +9,7 @@
 
 #include "base/address.h"
 #include "base/err.h"
+#include "base/min_max.h"
 #include "base/now.h"
 #include "base/pack.h"
 #include "rotation/key_forgotten.h"
@@ -221,6 +222,15 @@ collect_peers(struct retirement *retirement, const struct key *key)
 			add_absentee(retirement, key, peer.name, peer.lost_ms);
 }
 
+/* Returns for how long only `rumor forget` can end the record of a member that is gone.
+ * A dead member may really have left during a partition. Once that record has expired,
+ * its tombstone ends the death record too. */
+static uint64_t
+certain_life_ms(const struct member_view *view)
+{
+	return min(view->forget_ms, LEFT_LIFE_MS - min(view->gone_ms, LEFT_LIFE_MS));
+}
+
 /* A member record that is gone before its time was removed by `rumor forget`. Records
  * expire by the node's time, which lags after a suspend until the node's next input. */
 static void
@@ -234,9 +244,10 @@ release_forgotten(
 	while (node_next_member(retirement->node, &cursor, &view)) {
 		if (strcmp(view.name, absentee->name) != 0)
 			continue;
-		absentee->record_until_us = member_view_is_live(&view)
-						    ? 0
-						    : now_us + view.forget_ms * MS_US;
+		absentee->record_until_us =
+			member_view_is_live(&view)
+				? 0
+				: now_us + certain_life_ms(&view) * MS_US;
 		return;
 	}
 	if (absentee->record_until_us <= now_us + SLACK_MS * MS_US)

@@ -160,6 +160,25 @@ END_TEST
 
 /* Before the next rotation, the host may restart again, and the records of the others
  * may expire. */
+/* The host that was cut off lists the leaver as dead, until its record is deleted. */
+START_TEST(a_leave_that_expired_during_a_partition_is_not_taken_for_a_forget)
+{
+	hosts[0]->side = 1;
+	world_run(world, SETTLE_US);
+	ck_assert_int_eq(
+		host_ask(hosts[3], (struct input){.kind = INPUT_LEAVE}), ERR_OK);
+	world_run(world, SECOND_US);
+	stop(hosts[3]);
+	rotate(hosts[0]);
+	world_run(world, DAY_US / 12);
+	hosts[0]->side = 0;
+	world_run(world, 10 * SETTLE_US);
+	ck_assert_uint_eq(key_count(hosts[0]), 2);
+	start(hosts[3]);
+	ck_assert(world_knows_all(world, NULL));
+}
+END_TEST
+
 START_TEST(a_restarted_host_keeps_the_key_that_the_others_have_moved_to)
 {
 	bool restarts_again = (_i & 1) != 0;
@@ -346,6 +365,8 @@ main(void)
 	tcase_add_test(tcase, a_reload_keeps_the_start_and_is_not_taken_for_a_replay);
 	tcase_add_test(tcase, an_old_key_is_kept_for_30_days);
 	tcase_add_test(tcase, a_returning_member_brings_no_removed_key_back);
+	tcase_add_test(tcase,
+		a_leave_that_expired_during_a_partition_is_not_taken_for_a_forget);
 	tcase_add_loop_test(tcase,
 		a_restarted_host_keeps_the_key_that_the_others_have_moved_to, 0, 4);
 	tcase_add_test(tcase, restarts_between_rotations_do_not_fill_the_keyring);

@@ -28,9 +28,6 @@
 #define LEAVE_AGAIN_US (200 * MS_US)
 #define LEAVE_TIME_MAX_US (1 * SECOND_US)
 
-/* Members that said goodbye are forgotten sooner than those that may come back. */
-#define LEFT_LIFE_MS (3600 * SECOND_MS)
-
 /* Others may invent what makes this node take another id. So it does that a few times
  * in a row, as copies of a machine may have to, and then once a minute. The budget
  * counts in seconds. */
