@@ -22,8 +22,8 @@
 /* The time between two attempts to reach a daemon that does not run. */
 #define PAUSE_MS 50
 
-/* How long an interrupted pipeline waits for the next response. */
-#define INTERRUPTED_WAIT_MS 250
+/* How long an interrupted pipeline waits for the next response, which needs a flush. */
+#define INTERRUPTED_WAIT_MS 2000
 
 /* Longer than the name of every member that is written. */
 #define NAME_SIZE 64
