@@ -158,8 +158,6 @@ START_TEST(a_returning_member_brings_no_removed_key_back)
 }
 END_TEST
 
-/* Before the next rotation, the host may restart again, and the records of the others
- * may expire. */
 /* The host that was cut off lists the leaver as dead, until its record is deleted. */
 START_TEST(a_leave_that_expired_during_a_partition_is_not_taken_for_a_forget)
 {
@@ -179,6 +177,8 @@ START_TEST(a_leave_that_expired_during_a_partition_is_not_taken_for_a_forget)
 }
 END_TEST
 
+/* Before the next rotation, the host may restart again, and the records of the others
+ * may expire. */
 START_TEST(a_restarted_host_keeps_the_key_that_the_others_have_moved_to)
 {
 	bool restarts_again = (_i & 1) != 0;
