@@ -48,6 +48,14 @@ prefix_strip(const char *prefix, const char *key)
 	return key + strnlen(key, strlen(prefix));
 }
 
+bool
+prefix_covers(const char *prefix, const char *key)
+{
+	char next = prefix_strip(prefix, key)[0];
+
+	return !prefix_is_open(prefix) || next == '\0' || next == '/';
+}
+
 /* --- children --- */
 
 struct walk {

@@ -21,6 +21,11 @@ char *prefix_close(const char *prefix);
  * the node's name stands for "@self". */
 const char *prefix_strip(const char *prefix, const char *key);
 
+/* Whether a command that removes keys applies to a key that the daemon has listed for
+ * the prefix. An open prefix means that key and its subtree: "app" covers "app" and
+ * "app/port", but not "apple". */
+bool prefix_covers(const char *prefix, const char *key);
+
 /* Gets a key, or the prefix of a subtree. Returns false to stop. */
 typedef bool (*prefix_child_handler)(void *context, const char *child);
 
