@@ -82,14 +82,15 @@ invocation_init(struct invocation *invocation, int argc, char **argv)
 }
 
 /* As in `mirror PREFIX -- PROGRAM`, which lacks its directory. */
-static void
-warn_of_displaced_program(const struct invocation *invocation)
+static enum rumor_result
+check_displaced_program(const struct invocation *invocation)
 {
-	if (invocation->command_line == NULL && invocation->displaced != NULL &&
-		hint_names_program(invocation->displaced))
-		report_note("warning: %s is taken as an argument, not as a program; "
-			    "expected %s",
-			invocation->displaced, invocation->command->operands);
+	if (invocation->command_line != NULL || invocation->displaced == NULL ||
+		!hint_names_program(invocation->displaced))
+		return RUMOR_OK;
+	return report_usage(invocation,
+		"expected %s; if %s is not the program, omit the -- before it",
+		invocation->command->operands, invocation->displaced);
 }
 
 int
@@ -106,12 +107,12 @@ cli_main(int argc, char **argv)
 
 	enum rumor_result result = invocation_init(&invocation, argc, argv);
 
-	if (result == RUMOR_OK) {
-		warn_of_displaced_program(&invocation);
+	if (result == RUMOR_OK)
+		result = check_displaced_program(&invocation);
+	if (result == RUMOR_OK)
 		result = invocation.command->run != NULL
 				 ? invocation.command->run(&invocation)
 				 : daemon_call(&invocation);
-	}
 	invocation_fini(&invocation);
 	return (int)output_finish(result);
 }

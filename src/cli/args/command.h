@@ -42,12 +42,11 @@ struct command {
 	 * program to run, "-- PROGRAM..." or "[-- PROGRAM...]". */
 	const char *operands;
 	const char *operand_param; /* as `param`, for the first operand */
-	size_t text_operand; /* the index of one that can be any text, also one that
-				begins with a hyphen; 0 for none */
-	bool text_defaults_to_input;        /* without it, standard input is read */
-	const char *summary;                /* one line */
-	const char *examples;               /* command lines, separated by newlines */
-	const char *text;                   /* the rest of its help; NULL for none */
+	size_t text_operand;  /* the index of one that can be any text, also one that
+				 begins with a hyphen; 0 for none */
+	const char *summary;  /* one line */
+	const char *examples; /* command lines, separated by newlines */
+	const char *text;     /* the rest of its help; NULL for none */
 	const struct option_entry *options; /* NULL for none */
 	unsigned timeout_ms; /* the default of --timeout; 0 for that of librumor */
 

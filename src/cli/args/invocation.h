@@ -12,6 +12,7 @@ struct invocation {
 	char *const *command_line; /* the program to run, from the words after --; it
 				      ends with NULL. NULL if there is no -- */
 	const char *displaced; /* an operand after --, where a program could stand */
+	bool has_separator;    /* a -- has ended the options before the last operand */
 	json_t *options; /* the argument of each by its name, see invocation_option() */
 	json_t *sequence; /* the repeatable ones in their order, as [name, argument] */
 	const struct option_entry *unfinished; /* the last option, if its argument is

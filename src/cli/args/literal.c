@@ -1,13 +1,21 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/args/literal.h"
 
+#include <ctype.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/edit_distance.h"
-#include "cli/args/report.h"
-#include "os/option.h"
+#include "base/text.h"
+
+#define LITERAL_ADVICE "to store this text, put -- before the key"
+
+bool
+literal_is_long_option(const char *word)
+{
+	return strncmp(word, "--", 2) == 0 && isalpha((unsigned char)word[2]) &&
+	       strpbrk(word, " \t\n") == nullptr;
+}
 
 static bool
 is_input_redirected(void)
@@ -19,18 +27,6 @@ is_input_redirected(void)
 		       S_ISREG(input.st_mode));
 }
 
-/* The conditions are the options with a hyphen in their name. Shorter names resemble
- * too many values that scripts store in a loop that reads a file. */
-bool
-literal_would_discard_input(const struct option_parser *parser, const char *word)
-{
-	const struct option_entry *similar = option_find_similar(parser, word);
-
-	return word[1] == '-' && similar != nullptr &&
-	       strchr(similar->name, '-') != nullptr &&
-	       edit_distance(word + 2, similar->name) <= 1 && is_input_redirected();
-}
-
 static bool
 is_file(const char *path)
 {
@@ -39,21 +35,39 @@ is_file(const char *path)
 	return stat(path, &file) == 0 && !S_ISDIR(file.st_mode);
 }
 
-void
-literal_warn_of_source(const char *value)
+/* As in `rumor set A=1 B=2`. */
+static bool
+is_assignment(const char *word)
 {
+	size_t len = strspn(word, ENV_VARIABLE_CHARACTERS "./-");
+
+	return len > 0 && word[len] == '=' && word[len + 1] != '=' &&
+	       word[len + 1] != '\0';
+}
+
+enum rumor_result
+literal_check_value(const struct invocation *invocation)
+{
+	const char *key = invocation->operands[0];
+	const char *value = invocation->operands[1];
 	bool names_input = strcmp(value, "-") == 0 || strcmp(value, "@-") == 0;
 
-	if (names_input && is_input_redirected())
-		report_note(
-			"warning: storing the literal \"%s\"; to store standard input, "
-			"omit the value: rumor set KEY; to store the literal without "
-			"this warning: printf %%s %s | rumor set KEY",
-			value, value);
-	else if (value[0] == '@' && is_file(value + 1))
-		report_note(
-			"warning: storing the literal \"%s\"; to store the file: rumor "
-			"set KEY <FILE; to store the literal without this warning: "
-			"printf %%s @FILE | rumor set KEY",
+	if (is_assignment(key) && is_assignment(value))
+		return report_usage(invocation,
+			"this would set the single key %s; to set several, use rumor "
+			"load --format env; " LITERAL_ADVICE,
+			key);
+	/* The input may be for the program. */
+	if (names_input && invocation->command_line == nullptr && is_input_redirected())
+		return report_usage(invocation,
+			"%s does not mean standard input, which is read if you omit "
+			"the "
+			"value; " LITERAL_ADVICE,
 			value);
+	if (value[0] == '@' && is_file(value + 1))
+		return report_usage(invocation,
+			"%s does not read the file, for which use rumor set KEY "
+			"<FILE; " LITERAL_ADVICE,
+			value);
+	return RUMOR_OK;
 }

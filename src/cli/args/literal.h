@@ -1,14 +1,16 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
-#include "os/option.h"
+#include "cli/args/invocation.h"
+#include "client/rumor.h"
 
-/* `rumor set` takes its value literally. These find values that were probably meant as
+/* `rumor set` takes its value literally. These find words that were probably meant as
  * something else. */
 
-/* Whether the word is a misspelled condition, such as --nonempty, so that storing it
- * would discard redirected input. */
-bool literal_would_discard_input(const struct option_parser *parser, const char *word);
+/* Whether the word is shaped like --name or --name=argument. Negative numbers, PEM
+ * texts and lists of options are not. */
+bool literal_is_long_option(const char *word);
 
-/* Warns if `value` seems to name standard input or a file: "-" or "@FILE". */
-void literal_warn_of_source(const char *value);
+/* Reports a usage error if KEY and VALUE, the operands, look like two assignments, or
+ * VALUE like standard input or a file: "-" or "@FILE". */
+enum rumor_result literal_check_value(const struct invocation *invocation);

@@ -89,6 +89,16 @@ store_option(struct invocation *invocation, const struct option_parser *parser)
 	return RUMOR_OK;
 }
 
+/* Whether the next operand is the one that can be any text. */
+static bool
+expects_text(const struct invocation *invocation)
+{
+	const struct command *command = invocation->command;
+
+	return command != NULL && command->text_operand > 0 &&
+	       command->text_operand == invocation->operand_count;
+}
+
 /* Whether an unknown option is more likely an operand, such as -5 or a lone -key. */
 static bool
 may_be_operand(const struct invocation *invocation, const struct option_parser *parser,
@@ -152,6 +162,10 @@ refuse_option(const struct invocation *invocation, const struct option_parser *p
 
 	if (advice != NULL)
 		return report_usage(invocation, "unknown option %s; %s", name, advice);
+	if (expects_text(invocation))
+		return report_usage(invocation,
+			"unknown option %s (if it is the value, put -- before %s)%s",
+			name, invocation->operands[0], parser->advice);
 	return report_usage(invocation, "unknown option %s%s", name, parser->advice);
 }
 
@@ -191,21 +205,12 @@ is_option(const struct option_parser *parser, const char *word)
 
 /* --- all words --- */
 
-/* Whether the next operand is the one that can be any text. */
-static bool
-expects_text(const struct invocation *invocation)
-{
-	const struct command *command = invocation->command;
-
-	return command != NULL && command->text_operand > 0 &&
-	       command->text_operand == invocation->operand_count;
-}
-
 static enum word
 word_kind(const struct invocation *invocation, const struct option_parser *parser,
-	char *const *at, bool has_separator)
+	char *const *at)
 {
 	const char *word = *at;
+	bool has_separator = invocation->has_separator;
 	bool is_text = expects_text(invocation);
 
 	if (word[0] != '-' || word[1] == '\0')
@@ -216,11 +221,7 @@ word_kind(const struct invocation *invocation, const struct option_parser *parse
 	}
 	if (has_separator)
 		return WORD_OPERAND;
-	if (!is_text || is_option(parser, word) ||
-		advice_for_removed_option(invocation->command->name, word) != NULL)
-		return WORD_OPTION;
-	return invocation->command->text_defaults_to_input &&
-			       literal_would_discard_input(parser, word)
+	return !is_text || is_option(parser, word) || literal_is_long_option(word)
 		       ? WORD_OPTION
 		       : WORD_OPERAND;
 }
@@ -244,24 +245,24 @@ read_words(struct invocation *invocation, char *const *words)
 	const struct syntax syntax =
 		words_syntax(command != NULL ? command->operands : "");
 	const char *doubtful = NULL; /* an option where a text was expected */
-	bool has_separator = false;
 	enum rumor_result result = RUMOR_OK;
 	struct option_parser parser = words_parser(invocation);
 	char *const *at;
 
+	invocation->has_separator = false;
 	parser.words = (const char *const *)words;
 	while (words[parser.count] != NULL)
 		parser.count++;
 	for (at = words; *at != NULL && result == RUMOR_OK; at++) {
-		enum word kind = word_kind(invocation, &parser, at, has_separator);
+		enum word kind = word_kind(invocation, &parser, at);
 
 		if (kind == WORD_SEPARATOR && syntax.takes_program &&
 			invocation->operand_count >= syntax.needed) {
 			invocation->command_line = at + 1;
 			break;
 		}
-		if (kind == WORD_SEPARATOR && !has_separator) {
-			has_separator = true;
+		if (kind == WORD_SEPARATOR && !invocation->has_separator) {
+			invocation->has_separator = true;
 			if (syntax.takes_program && invocation->operand_count > 0)
 				invocation->displaced = at[1];
 		} else if (kind != WORD_OPTION) {

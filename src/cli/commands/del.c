@@ -9,6 +9,7 @@
 #include "cli/run/daemon.h"
 #include "cli/run/hint.h"
 #include "cli/run/loop.h"
+#include "cli/run/prefix.h"
 #include "cli/run/writer.h"
 #include "format/field.h"
 #include "os/option.h"
@@ -16,9 +17,9 @@
 /* The progress of a deletion. */
 struct deletion {
 	struct invocation *invocation;
-	struct overreach overreach; /* of the current prefix */
-	json_t *keys;               /* those that it deletes */
-	size_t ephemeral_count;     /* those that it skips */
+	const char *prefix;     /* the current one */
+	json_t *keys;           /* those that it deletes */
+	size_t ephemeral_count; /* those that it skips */
 	size_t count;
 	bool is_unsaved;          /* a delete has not reached the disk */
 	enum rumor_result result; /* the first failure, which ends the deletion */
@@ -102,11 +103,12 @@ take_item(void *context, const json_t *item)
 {
 	struct deletion *deletion = context;
 
+	if (!prefix_covers(deletion->prefix, field_text(item, "key")))
+		return true;
 	if (field_is_true(item, "ephemeral")) {
 		deletion->ephemeral_count++;
 		return true;
 	}
-	overreach_note(&deletion->overreach, field_text(item, "key"));
 	if (invocation_has(deletion->invocation, "dry-run"))
 		return show_item(deletion, item);
 	json_array_append(deletion->keys, json_object_get(item, "key"));
@@ -170,7 +172,7 @@ delete_prefix(struct deletion *deletion, const char *prefix)
 	struct invocation *invocation = deletion->invocation;
 	json_auto_t *keys = json_array();
 
-	deletion->overreach = (struct overreach){.prefix = prefix};
+	deletion->prefix = prefix;
 	deletion->keys = keys;
 	deletion->ephemeral_count = 0;
 
@@ -183,7 +185,6 @@ delete_prefix(struct deletion *deletion, const char *prefix)
 		delete_listed(deletion);
 	else
 		deletion->result = report_failure(invocation, result, prefix);
-	overreach_finish(&deletion->overreach, !invocation_has(invocation, "dry-run"));
 	if (deletion->ephemeral_count > 0)
 		report_note("skipped %zu ephemeral key%s with the prefix %s; to evict "
 			    "a holder, delete its key by name",
@@ -224,6 +225,19 @@ check(struct invocation *invocation)
 }
 
 static enum rumor_result
+report_unmatched(const struct deletion *deletion, const char *operand)
+{
+	const struct invocation *invocation = deletion->invocation;
+
+	if (!invocation_has(invocation, "prefix"))
+		return hint_report_absent(invocation, HINT_KEY, operand);
+	if (deletion->ephemeral_count == 0 &&
+		hint_check_subtree(invocation, operand) == RUMOR_OK)
+		return hint_report_absent(invocation, HINT_PREFIX, operand);
+	return invocation_has(invocation, "allow-empty") ? RUMOR_OK : RUMOR_NEGATIVE;
+}
+
+static enum rumor_result
 run(struct invocation *invocation)
 {
 	struct deletion deletion = {.invocation = invocation};
@@ -242,16 +256,8 @@ run(struct invocation *invocation)
 
 		if (!delete(&deletion, invocation->operands[i]))
 			return deletion.result;
-		if (deletion.count == count && deletion.ephemeral_count > 0) {
-			result = invocation_has(invocation, "allow-empty")
-					 ? RUMOR_OK
-					 : RUMOR_NEGATIVE;
-		} else if (deletion.count == count) {
-			result = hint_report_absent(invocation,
-				invocation_has(invocation, "prefix") ? HINT_PREFIX
-								     : HINT_KEY,
-				invocation->operands[i]);
-		}
+		if (deletion.count == count)
+			result = report_unmatched(&deletion, invocation->operands[i]);
 	}
 	if (deletion.is_unsaved)
 		return RUMOR_REFUSED;
@@ -260,7 +266,7 @@ run(struct invocation *invocation)
 
 static const struct option_entry options[] = {
 	{.name = "prefix",
-		.summary = "delete all keys that begin with KEY",
+		.summary = "also delete all keys below KEY",
 		.excludes = "if-version"},
 	{.name = "dry-run",
 		.letter = 'n',

@@ -188,12 +188,10 @@ finish(struct invocation *invocation, const struct facts *facts)
 		advice = "; check for an extra slash";
 	if (facts->result != RUMOR_OK)
 		return facts->result;
-	if (json_object_size(facts->nodes) == 0 && facts->aggregate != COUNT)
+	if (json_object_size(facts->nodes) == 0 &&
+		(facts->aggregate != COUNT || advice[0] != '\0'))
 		return report(RUMOR_NEGATIVE, "no live member has the fact %s%s",
 			facts->name, advice);
-	if (json_object_size(facts->nodes) == 0 && advice[0] != '\0')
-		report_note("warning: no live member has the fact %s%s", facts->name,
-			advice);
 	if (facts->aggregate != AGGREGATE_COUNT)
 		write_aggregate(facts);
 	if (!invocation_has(invocation, "quiet"))

@@ -91,7 +91,9 @@ run(struct invocation *invocation)
 	if (otherwise == NULL)
 		return hint_report_absent(
 			invocation, HINT_KEY, invocation->operands[0]);
-	hint_warn_if_misspelled(invocation, HINT_KEY, invocation->operands[0]);
+	result = hint_check_spelling(invocation, HINT_KEY, invocation->operands[0]);
+	if (result != RUMOR_OK)
+		return result;
 
 	json_auto_t *item = json_pack("{ss}", "key", invocation->operands[0]);
 

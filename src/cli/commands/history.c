@@ -51,24 +51,19 @@ history_call(struct invocation *invocation, const char *method, json_t **ret_res
 		result == RUMOR_NEGATIVE ? invocation->operands[0] : NULL);
 }
 
-static void
-put_prefix(struct invocation *invocation)
+/* Reads those of the operand, or of `prefix` if that is not NULL. */
+static enum rumor_result
+read_pages(struct invocation *invocation, const char *method, const char *prefix,
+	history_page_handler take, void *context)
 {
 	json_t *params = invocation->params;
-
-	if (!invocation_has(invocation, "prefix"))
-		return;
-	json_object_set(params, "prefix", json_object_get(params, "key"));
-	json_object_del(params, "key");
-}
-
-enum rumor_result
-history_read_pages(struct invocation *invocation, const char *method,
-	void (*take)(void *context, json_t *page), void *context)
-{
 	bool has_more = true;
 
-	put_prefix(invocation);
+	json_object_del(params, "after");
+	if (prefix != nullptr) {
+		json_object_set_new(params, "prefix", json_string(prefix));
+		json_object_del(params, "key");
+	}
 	while (has_more && !output_failed()) {
 		json_auto_t *page = nullptr;
 		enum rumor_result result = history_call(invocation, method, &page);
@@ -76,10 +71,26 @@ history_read_pages(struct invocation *invocation, const char *method,
 		if (result != RUMOR_OK)
 			return result;
 		take(context, page);
-		has_more = json_object_set(invocation->params, "after",
-				   json_object_get(page, "next")) == 0;
+		has_more = json_object_set(
+				   params, "after", json_object_get(page, "next")) == 0;
 	}
 	return RUMOR_OK;
+}
+
+enum rumor_result
+history_read_covered(struct invocation *invocation, const char *method,
+	history_page_handler take, void *context)
+{
+	bool is_prefix = invocation_has(invocation, "prefix");
+	char *subtree = prefix_close(invocation->operands[0]);
+	enum rumor_result result = RUMOR_OK;
+
+	if (!is_prefix || prefix_is_open(invocation->operands[0]))
+		result = read_pages(invocation, method, nullptr, take, context);
+	if (is_prefix && result == RUMOR_OK)
+		result = read_pages(invocation, method, subtree, take, context);
+	free(subtree);
+	return result;
 }
 
 void
@@ -217,50 +228,32 @@ history_check_not_prefix(struct invocation *invocation)
 			key);
 	if (below != RUMOR_NEGATIVE)
 		return report_failure(invocation, below, NULL);
-	hint_warn_if_misspelled(invocation, is_prefix ? HINT_PREFIX : HINT_KEY, key);
-	return RUMOR_OK;
+	if (hint_check_spelling(invocation, is_prefix ? HINT_PREFIX : HINT_KEY, key) !=
+		RUMOR_OK)
+		return RUMOR_NEGATIVE;
+	return is_prefix ? hint_check_subtree(invocation, key) : RUMOR_OK;
 }
 
-static bool
-note_child(void *overreach, const char *child)
-{
-	overreach_note(overreach, child);
-	return true;
-}
-
-/* The daemon does not say which keys it has purged, so this goes by those that exist.
- */
 static void
-warn_of_overreach(const struct invocation *invocation)
+count_purged(void *context, json_t *answer)
 {
-	struct overreach overreach = {.prefix = invocation->operands[0]};
-
-	/* The purge has succeeded, and the advice holds for a partial listing too. */
-	if (prefix_is_open(overreach.prefix))
-		(void)prefix_list_children(invocation->rumor, overreach.prefix, NULL,
-			note_child, &overreach);
-	overreach_finish(&overreach, false);
+	*(uint64_t *)context += field_count(answer, "count");
 }
 
 static enum rumor_result
 purge(struct invocation *invocation)
 {
-	json_auto_t *answer = nullptr;
-	enum rumor_result result;
+	uint64_t count = 0;
+	enum rumor_result result =
+		history_read_covered(invocation, "history.purge", count_purged, &count);
 
-	put_prefix(invocation);
-	result = history_call(invocation, "history.purge", &answer);
 	if (result != RUMOR_OK)
 		return result;
 	if (invocation_has(invocation, "json"))
-		output_json(answer);
+		output_json_new(json_pack("{sI}", "count", (json_int_t)count));
 	else
-		fields_write(answer, "changes purged on this host: {count}\n");
-	if (field_count(answer, "count") == 0)
-		result = history_check_not_prefix(invocation);
-	else if (invocation_has(invocation, "prefix"))
-		warn_of_overreach(invocation);
-	return result;
+		output_line("changes purged on this host: %" PRIu64, count);
+	return count == 0 ? history_check_not_prefix(invocation) : RUMOR_OK;
 }
 
 static enum rumor_result
@@ -273,8 +266,9 @@ list(struct invocation *invocation)
 		.rows = json_array(),
 		.names = json_object(),
 	};
-	enum rumor_result result =
-		history_read_pages(invocation, "history.list", take_page, &listing);
+	enum rumor_result result = read_pages(invocation, "history.list",
+		invocation_has(invocation, "prefix") ? key : nullptr, take_page,
+		&listing);
 
 	output_table(
 		json_pack("[sssssss s*]", STYLE_BOLD, "TIME", "OPERATION", "VERSION",

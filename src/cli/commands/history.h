@@ -16,14 +16,16 @@
 enum rumor_result history_call(
 	struct invocation *invocation, const char *method, json_t **ret_result);
 
-/* Calls a method for the operand, which is a prefix with --prefix, and passes each page
- * of the result to `take`. */
-enum rumor_result history_read_pages(struct invocation *invocation, const char *method,
-	void (*take)(void *context, json_t *page), void *context);
+typedef void (*history_page_handler)(void *context, json_t *page);
+
+/* Calls a method for the operand, and with --prefix for all keys that prefix_covers().
+ * Passes each page of the results to `take`. */
+enum rumor_result history_read_covered(struct invocation *invocation,
+	const char *method, history_page_handler take, void *context);
 
 /* For a command that has found nothing to do. If the operand looks like a prefix, but
- * --prefix is missing, reports that and returns RUMOR_NEGATIVE. Also reports a failure
- * to find out. */
+ * --prefix is missing, or only like a misspelled one, reports that and returns
+ * RUMOR_NEGATIVE. Also reports a failure to find out. */
 enum rumor_result history_check_not_prefix(struct invocation *invocation);
 
 /* Warns of a gap, an object of a result. */

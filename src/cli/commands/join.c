@@ -105,8 +105,8 @@ resolves_to(const char *operand, const json_t *addresses)
 	return is_found;
 }
 
-/* With other members, the command succeeds whether or not anybody responds. */
-static void
+/* A node with other members has a peer whether or not the addresses respond. */
+static enum rumor_result
 await_new_member(const struct invocation *invocation, const json_t *known)
 {
 	unsigned wait_ms = invocation->timeout_ms < RUMOR_TIMEOUT_MS
@@ -120,14 +120,17 @@ await_new_member(const struct invocation *invocation, const json_t *known)
 		resolves_to(invocation->operands[known_count], known))
 		known_count++;
 	if (known_count == invocation->operand_count)
-		return;
+		return RUMOR_OK;
 
 	json_auto_t *params =
 		json_pack("{sI}", "members", (json_int_t)json_object_size(known) + 1);
 
-	if (daemon_wait(invocation->rumor, "cluster.wait", params, until_ms, &answer) ==
-		RUMOR_TIMEOUT)
-		report_note("warning: no new member has joined; " INVITATION_ADVICE);
+	enum rumor_result result = daemon_wait(
+		invocation->rumor, "cluster.wait", params, until_ms, &answer);
+
+	if (result == RUMOR_TIMEOUT)
+		return report(result, "no new member has joined; " INVITATION_ADVICE);
+	return result == RUMOR_OK ? result : report_failure(invocation, result, NULL);
 }
 
 static enum rumor_result
@@ -159,7 +162,7 @@ run(struct invocation *invocation)
 	if (result == RUMOR_OK)
 		result = await_answer(invocation);
 	if (result == RUMOR_OK && json_object_size(known) > 1)
-		await_new_member(invocation, known);
+		result = await_new_member(invocation, known);
 	return result;
 }
 
@@ -171,7 +174,7 @@ const struct command command_join = {
 	.text = "ADDRESS is a host name or IP address with an optional :PORT (default "
 		"7117). The members must have this host's cluster key; a new host "
 		"obtains it through `rumor invite`. The exit status is 1 if some "
-		"addresses were rejected, 2 if all were, and 4 if no member responds. "
+		"addresses were rejected, 2 if all were, and 4 if no new member joins. "
 		"See rumor-accept(1).",
 	.options = only_json,
 	.run = run,

@@ -297,6 +297,8 @@ run(struct invocation *invocation)
 		result = health_read_options(invocation, "this host", &settings);
 	if (result == RUMOR_OK)
 		result = name_holder(invocation, holder);
+	if (result == RUMOR_OK)
+		result = hint_check_new_key(invocation);
 	if (result != RUMOR_OK)
 		return result;
 
@@ -312,7 +314,6 @@ run(struct invocation *invocation)
 		.lease_ms = lease_ms,
 	};
 
-	hint_warn_of_new_key(invocation, lock.key);
 	loop_init(&contender.loop, invocation);
 	result = health_init(&contender.health, &contender.loop, &settings);
 	if (result == RUMOR_OK)

@@ -91,16 +91,10 @@ add_step(struct revert *revert, json_t *step)
 static enum rumor_result
 select_steps(struct revert *revert)
 {
-	struct overreach overreach = {.prefix = revert->invocation->operands[0]};
 	enum rumor_result result = RUMOR_OK;
 	json_t *step;
 	size_t i;
 
-	json_array_foreach(revert->plan, i, step)
-	{
-		overreach_note(&overreach, field_text(step, "key"));
-	}
-	overreach_finish(&overreach, !invocation_has(revert->invocation, "dry-run"));
 	if (invocation_has(revert->invocation, "prefix"))
 		result = addons_guard_revert(revert->invocation, revert->plan);
 	json_array_foreach(revert->plan, i, step)
@@ -255,7 +249,7 @@ run(struct invocation *invocation)
 	if (result == RUMOR_OK)
 		result = wait_for_sync(invocation);
 	if (result == RUMOR_OK)
-		result = history_read_pages(
+		result = history_read_covered(
 			invocation, "history.plan", take_page, &revert);
 	if (result == RUMOR_NEGATIVE)
 		hint_warn_if_misspelled(invocation, HINT_KEY, invocation->operands[0]);
@@ -274,7 +268,7 @@ run(struct invocation *invocation)
 }
 
 static const struct option_entry options[] = {
-	{.name = "prefix", .summary = "revert all keys that begin with KEY"},
+	{.name = "prefix", .summary = "also revert all keys below KEY"},
 	{.name = "to",
 		.argument = "TIME",
 		.summary = "go back to TIME: a timestamp, or an age like 10m"},

@@ -6,7 +6,6 @@
 
 #include "base/buffer.h"
 #include "base/bytes.h"
-#include "base/text.h"
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
 #include "cli/args/literal.h"
@@ -17,7 +16,6 @@
 #include "cli/run/daemon.h"
 #include "cli/run/hint.h"
 #include "cli/run/loop.h"
-#include "cli/run/prefix.h"
 #include "client/rumor.h"
 #include "format/field.h"
 #include "os/option.h"
@@ -41,69 +39,29 @@ read_input(struct invocation *invocation, struct buffer *value)
 	return input_read("-", "limits.value_size_max", value);
 }
 
-/* A line end alone is what `echo "$UNSET"` prints. */
-static bool
-has_empty_value(const json_t *item)
-{
-	const char *text = json_string_value(json_object_get(item, "value"));
-
-	return text != NULL && text[strspn(text, "\r\n")] == '\0';
-}
-
-/* Reads the item whose content the input is about to erase, if there is one. For a
- * misspelled field of a document, jq prints null. */
+/* Refuses what a failed command or an unset variable gives. For that, echo prints a
+ * line end, and jq the line "null". */
 static enum rumor_result
-read_emptied(const struct invocation *invocation, json_t **ret_item)
+check_not_empty(const struct invocation *invocation)
 {
-	bool is_null = strcmp(field_text(invocation->params, "value"), "null\n") == 0;
-	json_t *item = NULL;
+	const char *key = invocation->operands[0];
+	const json_t *value = json_object_get(invocation->params, "value");
+	const char *text = json_string_value(value);
+	bool is_input = invocation->operand_count == 1;
 
-	if (!is_null && !has_empty_value(invocation->params))
+	if (text == nullptr || invocation_has(invocation, "allow-empty"))
 		return RUMOR_OK;
 
-	enum rumor_result result = probe_result(daemon_try(invocation->rumor, "kv.get",
-		json_pack("{ss ss*}", "key", invocation->operands[0], "wait",
-			quorum_is_waived(invocation) ? "local" : NULL),
-		&item));
+	bool is_null = is_input && strcmp(text, "null\n") == 0;
 
-	if (result != RUMOR_OK)
-		return result == RUMOR_NEGATIVE
-			       ? RUMOR_OK
-			       : report_failure(invocation, result, NULL);
-	if (is_null ? strspn(field_text(item, "value"), "{[") > 0
-		    : !has_empty_value(item))
-		*ret_item = item;
-	else
-		json_decref(item);
-	return RUMOR_OK;
-}
-
-static void
-warn_of_emptied(const struct invocation *invocation, const json_t *item)
-{
-	const char *key = field_text(item, "key");
-	bool is_empty = has_empty_value(invocation->params);
-	bool has_history = key[0] != '@' && !field_is_true(item, "ephemeral") &&
-			   json_object_get(item, "expires") == NULL;
-
-	if (item != NULL)
-		report_note("warning: %s has replaced the value of %s%s; %s %s",
-			is_empty ? "empty input" : "null", key,
-			is_empty ? " (`set --non-empty KEY` refuses that)" : "",
-			has_history
-				? "to restore it from the history, run: rumor revert"
-				: "rumor revert cannot restore",
-			key);
-}
-
-/* As in `rumor set A=1 B=2`. */
-static bool
-is_assignment(const char *word)
-{
-	size_t len = strspn(word, ENV_VARIABLE_CHARACTERS "./-");
-
-	return len > 0 && word[len] == '=' && word[len + 1] != '=' &&
-	       word[len + 1] != '\0';
+	if (!is_null && strspn(text, "\r\n") < json_string_length(value))
+		return RUMOR_OK;
+	return report(RUMOR_INVALID,
+		"%s was not set: %s is %s; %s, or add --allow-empty", key,
+		is_input ? "standard input" : "the value", is_null ? "null" : "empty",
+		is_input && strchr(key, ' ') != nullptr
+			? "give a key and a value as two arguments"
+			: "check the command or variable that supplies it");
 }
 
 /* --- ephemeral keys --- */
@@ -111,7 +69,7 @@ is_assignment(const char *word)
 /* Writes an ephemeral key and keeps the connection, with which the key goes, until the
  * program has ended. Without a program, until a signal comes or the key is lost. */
 static enum rumor_result
-hold(struct invocation *invocation, const json_t *emptied)
+hold(struct invocation *invocation)
 {
 	bool has_program = invocation->command_line != NULL;
 	struct loop loop;
@@ -134,7 +92,6 @@ hold(struct invocation *invocation, const json_t *emptied)
 		loop_catch_signals_to_pass(&loop);
 	else
 		loop_catch_signals(&loop);
-	warn_of_emptied(invocation, emptied);
 	if (has_program) {
 		child_start(
 			&loop.child, &(struct child_setup){
@@ -264,6 +221,7 @@ move_value_to_operands(struct invocation *invocation)
 		return report_usage(invocation, "unexpected argument %s", program[1]);
 	invocation->operands[invocation->operand_count++] = program[0];
 	invocation->command_line = NULL;
+	invocation->has_separator = true;
 	return RUMOR_OK;
 }
 
@@ -276,16 +234,10 @@ read_value(struct invocation *invocation)
 	struct buffer value;
 
 	if (invocation->operand_count == 2) {
-		if (is_assignment(key) && is_assignment(invocation->operands[1]))
-			report_note(
-				"warning: this sets the single key %s; to set several, "
-				"use rumor load --format env",
-				key);
-		if (invocation->command_line == NULL)
-			literal_warn_of_source(invocation->operands[1]);
 		item_put_value(
 			invocation->params, bytes_of_string(invocation->operands[1]));
-		return RUMOR_OK;
+		return invocation->has_separator ? RUMOR_OK
+						 : literal_check_value(invocation);
 	}
 	if (key[name_len] == '=') {
 		return report_usage(invocation,
@@ -327,40 +279,16 @@ run(struct invocation *invocation)
 		result = check_options(invocation);
 	if (result == RUMOR_OK)
 		result = read_value(invocation);
-	if (result != RUMOR_OK)
-		return result;
-
-	bool is_empty = has_empty_value(invocation->params);
-	bool is_input = invocation->operand_count == 1;
-
-	if (is_empty && invocation_has(invocation, "non-empty"))
-		return report(RUMOR_INVALID,
-			"%s was not set: %s is empty (--non-empty); check the command "
-			"that produces it",
-			invocation->operands[0],
-			is_input ? "standard input" : "the value");
-
-	json_auto_t *emptied = nullptr;
-
-	if (is_input)
-		result = read_emptied(invocation, &emptied);
-	if (result != RUMOR_OK)
-		return result;
-	if (is_empty && is_input && emptied == NULL &&
-		strchr(invocation->operands[0], ' ') != NULL)
-		report_note(
-			"warning: setting the key \"%s\" to an empty value; give a key "
-			"and a value as two arguments",
-			invocation->operands[0]);
-
-	hint_warn_of_new_key(invocation, invocation->operands[0]);
-	if (invocation_has(invocation, "ephemeral"))
-		return hold(invocation, emptied);
-	result = invocation_has(invocation, "if-changed") ? set_if_changed(invocation)
-							  : daemon_call(invocation);
 	if (result == RUMOR_OK)
-		warn_of_emptied(invocation, emptied);
-	return result;
+		result = check_not_empty(invocation);
+	if (result == RUMOR_OK)
+		result = hint_check_new_key(invocation);
+	if (result != RUMOR_OK)
+		return result;
+	if (invocation_has(invocation, "ephemeral"))
+		return hold(invocation);
+	return invocation_has(invocation, "if-changed") ? set_if_changed(invocation)
+							: daemon_call(invocation);
 }
 
 static const struct option_entry options[] = {
@@ -374,7 +302,10 @@ static const struct option_entry options[] = {
 	{.name = "if-changed",
 		.summary = "do not write if the key already has this value",
 		.excludes = "ephemeral"},
-	{.name = "non-empty", .summary = "refuse an empty value; put this before KEY"},
+	{.name = "allow-empty", .summary = "accept an empty value, or part of KEY"},
+	{.name = "non-empty",
+		.summary = "refuse them (default)",
+		.excludes = "allow-empty"},
 	OPTION_WAIT_MODE,
 	OPTION_DURABLE,
 	OPTION_VERBOSE,
@@ -387,13 +318,14 @@ const struct command command_set = {
 	.operands = "KEY [VALUE] [-- PROGRAM...]",
 	.operand_param = "key",
 	.text_operand = 1,
-	.text_defaults_to_input = true,
 	.summary = "set a key",
 	.examples = "rumor set app/db db1\n"
 		    "rumor set --ttl 60s session/7 active\n"
 		    "rumor set app/logo <logo.png",
 	.text = "VALUE is taken literally; without it, the value is read from standard "
-		"input. The exit status is 5 if --if-version or --if-absent is not "
+		"input. Put -- before KEY if VALUE can look like an option, - or "
+		"@FILE. "
+		"The exit status is 5 if --if-version or --if-absent is not "
 		"satisfied. A majority of the voters decides that, so at most one of "
 		"several concurrent conditional writes succeeds; with --wait local, "
 		"this node decides alone. Exit status 5 means that nothing was "

@@ -274,7 +274,7 @@ wait_for_requests(struct invocation *invocation, const json_t *requests,
 		if (result == RUMOR_TIMEOUT && key != NULL)
 			hint_warn_if_misspelled(invocation, HINT_KEY, key);
 		if (result == RUMOR_OK && gone != NULL)
-			hint_warn_if_misspelled(invocation, HINT_KEY, gone);
+			result = hint_check_spelling(invocation, HINT_KEY, gone);
 	}
 	return result;
 }
@@ -358,7 +358,9 @@ const struct command command_wait = {
 		    "rumor wait --key app/db --value db1 --key app/logo",
 	.text = "Exits when all given conditions hold. Repeated --key, --gone and "
 		"--fact are awaited in turn; --value, --newer and --min-version apply "
-		"to the preceding one. After --timeout the exit status is 4, or 3 if "
+		"to the preceding one. --converged and --fact do not hold on a host "
+		"that is cut off, unless --members says how many suffice. After "
+		"--timeout the exit status is 4, or 3 if "
 		"no daemon is running. The command survives daemon restarts.",
 	.options = options,
 	.timeout_ms = 30000,

@@ -8,21 +8,17 @@
 
 #include "base/mem.h"
 #include "base/timestamp.h"
-#include "cli/args/report.h"
 #include "cli/run/hint.h"
 #include "os/clock.h"
 
 enum rumor_result
 event_check_name(const struct invocation *invocation)
 {
-	if (hint_has_empty_part(invocation->operands[0]))
-		report_note(
-			"warning: the name %s has an empty part, and names must match "
-			"exactly; check for an extra slash or an unset variable",
-			invocation->operands[0]);
-	return invocation->operands[0][0] != '\0'
-		       ? RUMOR_OK
-		       : report_usage(invocation, "NAME is empty");
+	const char *name = invocation->operands[0];
+
+	if (hint_has_empty_part(name))
+		return report_usage(invocation, "the name %s " HINT_EMPTY_PART, name);
+	return name[0] != '\0' ? RUMOR_OK : report_usage(invocation, "NAME is empty");
 }
 
 void

@@ -177,8 +177,9 @@ can_mean_other_kind(
 				: invocation_given(invocation, "allow-empty") == NULL;
 }
 
-void
-hint_warn_if_misspelled(
+/* Returns advice if the text matches nothing, but something like it does; else NULL. */
+static char *
+advise_if_misspelled(
 	const struct invocation *invocation, enum hint_kind kind, const char *text)
 {
 	struct rumor *rumor = open_probe(invocation);
@@ -186,45 +187,94 @@ hint_warn_if_misspelled(
 
 	if (advice == NULL && can_mean_other_kind(invocation, kind, text))
 		advice = advise_kind(invocation, rumor, kind, text);
-	if (advice != NULL && probe(rumor, kind, text) == RUMOR_NEGATIVE)
-		report_note("warning: %s %s; %s", absence_text(kind), text, advice);
-	free(advice);
+	if (advice != NULL && probe(rumor, kind, text) != RUMOR_NEGATIVE) {
+		free(advice);
+		advice = NULL;
+	}
 	rumor_close(rumor);
+	return advice;
+}
+
+enum rumor_result
+hint_check_spelling(
+	const struct invocation *invocation, enum hint_kind kind, const char *text)
+{
+	char *advice = advise_if_misspelled(invocation, kind, text);
+
+	if (advice == NULL)
+		return RUMOR_OK;
+	report_note("%s %s; %s", absence_text(kind), text, advice);
+	free(advice);
+	return RUMOR_INVALID;
+}
+
+void
+hint_warn_if_misspelled(
+	const struct invocation *invocation, enum hint_kind kind, const char *text)
+{
+	(void)hint_check_spelling(invocation, kind, text);
+}
+
+enum rumor_result
+hint_check_subtree(const struct invocation *invocation, const char *prefix)
+{
+	struct rumor *rumor = open_probe(invocation);
+	char *subtree = prefix_close(prefix);
+	bool is_part_of_names = probe(rumor, HINT_PREFIX, subtree) == RUMOR_NEGATIVE &&
+				probe(rumor, HINT_KEY, prefix) == RUMOR_NEGATIVE &&
+				matches(rumor, HINT_PREFIX, prefix);
+
+	if (is_part_of_names)
+		report_note(
+			"no key is %s or below %s; for the others that begin with it, "
+			"give their names from rumor list --keys %s",
+			prefix, subtree, prefix);
+	free(subtree);
+	rumor_close(rumor);
+	return is_part_of_names ? RUMOR_NEGATIVE : RUMOR_OK;
 }
 
 /* Whether keys with the same first part exist only without the leading slash. */
 static bool
-has_stray_root(struct rumor *rumor, const char *key)
+has_stray_root(const struct invocation *invocation, const char *key)
 {
+	struct rumor *rumor = open_probe(invocation);
 	char *root = mem_format("%.*s", (int)strcspn(key + 1, "/") + 2, key);
 	enum hint_kind kind = ends_with(root, '/') ? HINT_PREFIX : HINT_KEY;
 	bool is_stray = probe(rumor, kind, root) == RUMOR_NEGATIVE &&
 			matches(rumor, kind, root + 1);
 
 	free(root);
+	rumor_close(rumor);
 	return is_stray;
 }
 
-void
-hint_warn_of_new_key(const struct invocation *invocation, const char *key)
+enum rumor_result
+hint_check_new_key(struct invocation *invocation)
 {
+	const char *key = invocation->operands[0];
+	const char *rest = key + (key[0] == '/');
+
 	/* A URL is meant as it is. */
-	if (!hint_has_empty_part(key) || strstr(key, "://") != NULL)
-		return;
+	if (!hint_has_empty_part(key) || strstr(key, "://") != NULL ||
+		invocation_given(invocation, "allow-empty") != NULL)
+		return RUMOR_OK;
+	if (rest[0] != '\0' && !hint_has_empty_part(rest))
+		return has_stray_root(invocation, key)
+			       ? report_usage(invocation,
+					 "the leading slash would be part of the key "
+					 "%s; "
+					 "did you mean %s?",
+					 key, rest)
+			       : RUMOR_OK;
 
-	struct rumor *rumor = open_probe(invocation);
-	bool is_new = probe(rumor, HINT_KEY, key) == RUMOR_NEGATIVE;
+	json_auto_t *params = json_pack("{ss}", "key", key);
+	json_auto_t *item = nullptr;
+	enum rumor_result result = daemon_ask(invocation, "kv.get", params, &item);
 
-	if (is_new && hint_has_empty_part(key + (key[0] == '/')))
-		report_note("warning: the key %s has an empty part; check for an extra "
-			    "slash "
-			    "or an unset variable",
-			key);
-	else if (is_new && has_stray_root(rumor, key))
-		report_note("warning: the leading slash is part of the key %s; did you "
-			    "mean %s?",
-			key, key + 1);
-	rumor_close(rumor);
+	return result == RUMOR_NEGATIVE
+		       ? report_usage(invocation, "the key %s " HINT_EMPTY_PART, key)
+		       : result;
 }
 
 bool
@@ -235,31 +285,4 @@ hint_names_program(const char *operand)
 
 	free(word);
 	return is_program;
-}
-
-/* --- overreach --- */
-
-void
-overreach_note(struct overreach *overreach, const char *key)
-{
-	char next = prefix_strip(overreach->prefix, key)[0];
-
-	if (next == '/')
-		overreach->has_subtree = true;
-	else if (next != '\0' && overreach->sibling == NULL)
-		overreach->sibling = mem_copy_string(key);
-}
-
-void
-overreach_finish(struct overreach *overreach, bool advises_revert)
-{
-	if (overreach->has_subtree && overreach->sibling != NULL &&
-		prefix_is_open(overreach->prefix))
-		report_note(
-			"warning: the prefix %s also matches keys such as %s; use %s/ "
-			"for "
-			"the subtree alone%s",
-			overreach->prefix, overreach->sibling, overreach->prefix,
-			advises_revert ? ", and rumor revert to restore a key" : "");
-	free(overreach->sibling);
 }

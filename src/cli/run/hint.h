@@ -25,14 +25,26 @@ enum hint_kind {
 enum rumor_result hint_report_absent(
 	const struct invocation *invocation, enum hint_kind kind, const char *text);
 
-/* For a command to which absence is no error. Warns if the text matches nothing, but
- * another spelling does. */
+/* For a command to which absence is no error. If the text matches nothing, but another
+ * spelling does, reports that and returns RUMOR_INVALID. */
+enum rumor_result hint_check_spelling(
+	const struct invocation *invocation, enum hint_kind kind, const char *text);
+
+/* The same where that does not decide the exit status. */
 void hint_warn_if_misspelled(
 	const struct invocation *invocation, enum hint_kind kind, const char *text);
 
-/* Warns if writing the key would create one with a stray slash. Asks the daemon only if
- * a part of the key is empty. */
-void hint_warn_of_new_key(const struct invocation *invocation, const char *key);
+/* For a command that has found no key to remove; see prefix_covers(). If the prefix is
+ * only a part of other names, reports that and returns RUMOR_NEGATIVE. */
+enum rumor_result hint_check_subtree(
+	const struct invocation *invocation, const char *prefix);
+
+/* Reports a usage error if writing the first operand would create a key with a stray
+ * slash, unless --allow-empty is given. Asks the daemon only if a part is empty. */
+enum rumor_result hint_check_new_key(struct invocation *invocation);
+
+#define HINT_EMPTY_PART \
+	"has an empty part; check for an extra slash or an unset variable"
 
 /* Whether a part between slashes is empty, as in "/a", "a//b" and "a/". */
 bool hint_has_empty_part(const char *key);
@@ -40,17 +52,3 @@ bool hint_has_empty_part(const char *key);
 /* Whether the first word of an operand can be run, which suggests a missing or
  * misplaced "--". */
 bool hint_names_program(const char *operand);
-
-/* --- a prefix "app" that selects "apple" along with "app/" --- */
-
-struct overreach {
-	const char *prefix; /* the caller sets this, and leaves the rest zero */
-	bool has_subtree;
-	char *sibling; /* the first key beside the subtree */
-};
-
-/* Notes a key with the prefix that the command changes. */
-void overreach_note(struct overreach *overreach, const char *key);
-
-/* Warns if there were keys both in and beside the subtree, and frees the memory. */
-void overreach_finish(struct overreach *overreach, bool advises_revert);

@@ -78,7 +78,7 @@ END_TEST
 START_TEST(an_event_is_a_key_with_a_lifetime)
 {
 	const char *const *done = ANSWERS(RESULT(1, "{\"version\":\"7-1\"}"));
-	struct run run = RUN_WITH(done, "event", "deploy", "--force");
+	struct run run = RUN_WITH(done, "event", "--", "deploy", "--force");
 
 	ASSERT_RUN(run, 0, "", "");
 	ck_assert_ptr_nonnull(strstr(fake.requests[0], "\"key\":\"event/deploy/2"));

@@ -222,7 +222,7 @@ END_TEST
 
 START_TEST(a_value_is_taken_as_it_is)
 {
-	static const char *const values[] = {"--", "@/nowhere/file", "-5", "",
+	static const char *const values[] = {"--", "@/nowhere/file", "-5", " ",
 		"-----BEGIN CERTIFICATE-----", "a=b", "$(id)"};
 
 	for (size_t i = 0; i < countof(values); i++) {
@@ -325,13 +325,13 @@ END_TEST
 START_TEST(del_by_prefix_deletes_what_is_listed)
 {
 	struct run run = RUN_WITH(
-		ANSWERS(RESULT(1, "{\"items\":[{\"key\":\"p1\"},{\"key\":\"p2\"}]}"),
+		ANSWERS(RESULT(1, "{\"items\":[{\"key\":\"p/1\"},{\"key\":\"p/2\"}]}"),
 			ERROR(2, 1, "not_found", "gone meanwhile"), RESULT(3, "{}")),
 		"del", "--prefix", "p");
 
 	ASSERT_RUN(run, 0, "", "");
 	ck_assert_uint_eq(fake.request_count, 3);
-	ck_assert_ptr_nonnull(strstr(fake.requests[2], "{\"key\":\"p2\"}"));
+	ck_assert_ptr_nonnull(strstr(fake.requests[2], "{\"key\":\"p/2\"}"));
 	run = RUN_WITH(ANSWERS(RESULT(1, "{\"items\":[]}")), "del", "--prefix", "p");
 	ASSERT_RUN(run, 1, "", "rumor: no key begins with p\n");
 }
@@ -340,14 +340,14 @@ END_TEST
 START_TEST(del_by_prefix_skips_ephemeral_keys)
 {
 	struct run run = RUN_WITH(
-		ANSWERS(RESULT(1, "{\"items\":[{\"key\":\"p1\",\"ephemeral\":true},"
-				  "{\"key\":\"p2\"}]}"),
+		ANSWERS(RESULT(1, "{\"items\":[{\"key\":\"p/1\",\"ephemeral\":true},"
+				  "{\"key\":\"p/2\"}]}"),
 			RESULT(2, "{}")),
 		"del", "--prefix", "p");
 
 	ck_assert_int_eq(run.status, 0);
 	ck_assert_ptr_nonnull(strstr(run.err, "skipped 1 ephemeral key "));
-	ASSERT_REQUEST(fake, 1, "{\"key\":\"p2\"}");
+	ASSERT_REQUEST(fake, 1, "{\"key\":\"p/2\"}");
 }
 END_TEST
 
@@ -368,11 +368,11 @@ END_TEST
 START_TEST(del_by_prefix_counts_the_deletes_behind_a_refusal)
 {
 	struct run run = RUN_WITH(
-		ANSWERS(RESULT(1, "{\"items\":[{\"key\":\"p1\"},{\"key\":\"p2\"}]}"),
+		ANSWERS(RESULT(1, "{\"items\":[{\"key\":\"p/1\"},{\"key\":\"p/2\"}]}"),
 			"", ERROR(2, 6, "denied", "no") RESULT(3, "{}")),
 		"del", "--prefix", "p");
 
-	ASSERT_RUN(run, 6, "", "rumor: p1: no\nrumor: stopped after deleting 1 key\n");
+	ASSERT_RUN(run, 6, "", "rumor: p/1: no\nrumor: stopped after deleting 1 key\n");
 }
 END_TEST
 

@@ -1,12 +1,8 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/args/literal.h"
-
-#include <fcntl.h>
 #include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "base/mem.h"
 #include "cli/args/invocation.h"
@@ -57,13 +53,12 @@ static const struct {
 	const char *arguments[WORD_COUNT_MAX];
 	const char *wanted;
 } lines[] = {
-	/* An abbreviation is not an option, so in place of the value it is the value.
-	 */
-	{{"set", "k", "--dur"}, "{} k --dur"},
-	{{"set", "k", "--tt=5s"}, "{} k --tt=5s"},
-	{{"set", "k", "--dur", "-v", "--ttl", "5s"}, "{\"ttl_ms\":5000} k --dur"},
-	{{"set", "--ephemeral", "k", "--dur", "--", "p"}, EPHEMERAL " k --dur | p"},
-	{{"set", "k", "--dur", "--ephemeral", "--", "p"}, EPHEMERAL " k --dur | p"},
+	/* Only a word that is not shaped like a long option can be the value. */
+	{{"set", "k", "--dur"}, "invalid"},
+	{{"set", "k", "--tt=5s"}, "invalid"},
+	{{"set", "k", "-dur", "-v", "--ttl", "5s"}, "{\"ttl_ms\":5000} k -dur"},
+	{{"set", "--ephemeral", "k", "--a b", "--", "p"}, EPHEMERAL " k --a b | p"},
+	{{"set", "k", "---", "--ephemeral", "--", "p"}, EPHEMERAL " k --- | p"},
 	{{"set", "--durable", "--", "k", "--verbose"}, DURABLE " k --verbose"},
 	{{"set", "k", "--dur", "v"}, "invalid"},
 	{{"set", "k", "v", "--dur"}, "invalid"},
@@ -119,25 +114,25 @@ START_TEST(an_ephemeral_value_must_precede_the_separator)
 }
 END_TEST
 
-/* --- warnings --- */
+/* --- values that seem to name a source --- */
 
 static const struct {
 	const char *value;
-	const char *advice; /* NULL for no warning */
+	const char *advice; /* NULL if it is stored */
 } literals[] = {
-	{"-", "omit the value: rumor set KEY; to store the literal without this "
-	      "warning: printf %s - | rumor set KEY\n"},
+	{"-", "read if you omit the value; to store this text, put -- before the key"},
 	{"@-", "omit the value"},
-	{"@/dev/null", "rumor set KEY <FILE; to store the literal without this "
-		       "warning: printf %s @FILE | rumor set KEY\n"},
+	{"@/dev/null",
+		"rumor set KEY <FILE; to store this text, put -- before the key"},
 	{"@/nowhere/file", NULL},
 	{"@/", NULL},
 	{"@", NULL},
 	{"/dev/null", NULL},
 };
 
-START_TEST(the_literal_is_stored_with_a_warning)
+START_TEST(the_literal_is_stored_or_refused)
 {
+	const char *advice = literals[_i].advice;
 	char wanted[64];
 
 	surroundings.input = "content";
@@ -145,19 +140,18 @@ START_TEST(the_literal_is_stored_with_a_warning)
 	struct run run =
 		RUN_WITH(ANSWERS(RESULT(1, "{}")), "set", "k", literals[_i].value);
 
+	if (advice != NULL) {
+		ck_assert_int_eq(run.status, 2);
+		ck_assert_msg(strstr(run.err, advice) != NULL, "%s", run.err);
+		return;
+	}
 	snprintf(wanted, sizeof(wanted), "\"value\":\"%s\"", literals[_i].value);
 	ck_assert_ptr_nonnull(strstr(fake.requests[0], wanted));
-	ck_assert_int_eq(run.status, 0);
-	ck_assert_str_eq(run.out, "");
-	if (literals[_i].advice == NULL)
-		ck_assert_str_eq(run.err, "");
-	else
-		ck_assert_msg(
-			strstr(run.err, literals[_i].advice) != NULL, "%s", run.err);
+	ASSERT_RUN(run, 0, "", "");
 }
 END_TEST
 
-START_TEST(a_literal_on_standard_input_causes_no_warning)
+START_TEST(a_literal_on_standard_input_is_stored)
 {
 	surroundings.input = "@/dev/null";
 
@@ -168,40 +162,6 @@ START_TEST(a_literal_on_standard_input_causes_no_warning)
 
 	ASSERT_RUN(run, 0, "", "");
 	ck_assert_ptr_nonnull(strstr(fake.requests[1], "\"value\":\"@/dev/null\""));
-}
-END_TEST
-
-/* Whether the value "-" causes a warning with this standard input. */
-static bool
-warns_with_input(int fd)
-{
-	int err[2];
-	char byte;
-
-	ck_assert_int_eq(pipe2(err, O_NONBLOCK), 0);
-	ck_assert_int_eq(dup2(fd, STDIN_FILENO), STDIN_FILENO);
-	ck_assert_int_eq(dup2(err[1], STDERR_FILENO), STDERR_FILENO);
-	literal_warn_of_source("-");
-
-	bool has_warned = read(err[0], &byte, 1) == 1;
-
-	close(err[0]);
-	close(err[1]);
-	return has_warned;
-}
-
-START_TEST(a_pipe_causes_the_warning_and_a_device_does_not)
-{
-	int ends[2];
-	int device = open("/dev/null", O_RDONLY);
-
-	ck_assert_int_ge(device, 0);
-	ck_assert_int_eq(pipe(ends), 0);
-	ck_assert(warns_with_input(ends[0]));
-	ck_assert(!warns_with_input(device));
-	close(ends[0]);
-	close(ends[1]);
-	close(device);
 }
 END_TEST
 
@@ -216,8 +176,7 @@ main(void)
 	tcase_add_test(tcase, an_ephemeral_value_must_precede_the_separator);
 	tcase_add_loop_test(tcase, command_lines_have_their_meaning, 0, countof(lines));
 	tcase_add_loop_test(
-		tcase, the_literal_is_stored_with_a_warning, 0, countof(literals));
-	tcase_add_test(tcase, a_literal_on_standard_input_causes_no_warning);
-	tcase_add_test(tcase, a_pipe_causes_the_warning_and_a_device_does_not);
+		tcase, the_literal_is_stored_or_refused, 0, countof(literals));
+	tcase_add_test(tcase, a_literal_on_standard_input_is_stored);
 	return run_suite(suite);
 }

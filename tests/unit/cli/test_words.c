@@ -107,8 +107,8 @@ END_TEST
 
 START_TEST(a_text_can_be_any)
 {
-	static const char *const texts[] = {"-", "--", "-5", "-----BEGIN", "--alll",
-		"-ax", "@/etc/hostname", "-z=1"};
+	static const char *const texts[] = {
+		"-", "--", "-5", "-----BEGIN", "--1", "-ax", "@/etc/hostname", "-z=1"};
 	char line[64];
 	char wanted[64];
 
@@ -122,6 +122,7 @@ START_TEST(a_text_can_be_any)
 	ck_assert_str_eq(read_as(&store, "-- k -a -- run"), "/ k -a | run");
 	ck_assert_str_eq(read_as(&store, "k -5 -- run"), "/ k -5 | run");
 	ck_assert_str_eq(read_as(&store, "-5 v"), "wrong");
+	ck_assert_str_eq(read_as(&store, "k --alll"), "wrong");
 }
 END_TEST
 
