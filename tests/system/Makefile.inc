@@ -58,7 +58,7 @@ SHORT_SYSTEM_TESTS = \
 # These need no more than that either, but take longer. CI runs them as an unprivileged user.
 HEAVY_SYSTEM_TESTS = \
 	tests/system/busy-seed.test \
-	tests/system/edit-partition.test \
+	tests/system/cut-off.test \
 	tests/system/load-partition.test \
 	tests/system/failover.test \
 	tests/system/release-signers.test \

@@ -273,27 +273,8 @@ show_missing(const struct invocation *invocation, const struct question *questio
 	}
 }
 
-/* A node that is cut off may have forgotten the members that it cannot reach. */
-static enum rumor_result
-check_contact(struct invocation *invocation)
-{
-	json_auto_t *status = nullptr;
-	enum rumor_result result =
-		daemon_ask(invocation, "cluster.status", NULL, &status);
-
-	if (result != RUMOR_OK)
-		return result;
-	if (!field_is_true(status, "synced"))
-		return report(RUMOR_TIMEOUT, "this node is not synced, so it may not "
-					     "know all members (see rumor status)");
-	if (daemon_reaches_nobody(status))
-		return report(RUMOR_TIMEOUT,
-			"this node reaches no other member, so it may "
-			"be cut off itself (see rumor status)");
-	return RUMOR_OK;
-}
-
-/* Names the members without an answer. Returns RUMOR_OK if there are certainly none. */
+/* Names the members without an answer. Fails for them with --all, and always if this
+ * node is cut off. */
 static enum rumor_result
 check_members(struct invocation *invocation, const struct question *question)
 {
@@ -301,12 +282,12 @@ check_members(struct invocation *invocation, const struct question *question)
 	enum rumor_result result = daemon_member_states(invocation->rumor, states);
 	json_auto_t *missing = find_missing(question, states);
 
-	if (result != RUMOR_OK)
-		report_note_failure(invocation, result, NULL);
 	show_missing(invocation, question, missing);
-	if (result == RUMOR_OK)
-		result = check_contact(invocation);
-	if (result == RUMOR_OK && json_object_size(missing) > 0)
+	if (result != RUMOR_OK)
+		return report_failure(invocation, result, NULL);
+	result = daemon_check_contact(invocation);
+	if (result == RUMOR_OK && json_object_size(missing) > 0 &&
+		invocation_has(invocation, "all"))
 		result = RUMOR_TIMEOUT;
 	return result;
 }
@@ -336,8 +317,7 @@ conclude(struct invocation *invocation, const struct question *question)
 
 	enum rumor_result coverage = check_members(invocation, question);
 
-	return coverage != RUMOR_OK && invocation_has(invocation, "all") ? coverage
-									 : result;
+	return coverage != RUMOR_OK ? coverage : result;
 }
 
 static enum rumor_result
@@ -378,7 +358,8 @@ const struct command command_ask = {
 	.text = "Every `rumor answer NAME` runs its program and responds with the "
 		"output. Responses are printed as they arrive, each line prefixed with "
 		"the member's name and a tab. The command exits when all have arrived, "
-		"or after --timeout. The exit status is 4 if a response is missing, "
+		"or after --timeout. The exit status is 4 if a response is missing or "
+		"this host is cut off, "
 		"and 1 if a program failed or no member runs `rumor answer NAME`. "
 		"Members that are dead, cut off or stopped are named on standard "
 		"error. With --all they count as missing, and --json prints an object "

@@ -26,9 +26,6 @@
 /* Enough for a daemon that restarts as the editor exits. */
 #define EDIT_TIMEOUT_MS 10000
 
-/* To read a warning before the editor takes the screen. */
-#define PAUSE_S 5U
-
 struct edit {
 	struct invocation *invocation;
 	struct draft draft;
@@ -71,38 +68,11 @@ check_conflicts(struct edit *edit)
 		if (result != RUMOR_OK)
 			return result;
 		has_conflict |= is_in_conflict(step, item);
-		result = editor_check_signals(&edit->editor, 0);
+		result = editor_check_signals(&edit->editor);
 		if (result != RUMOR_OK)
 			return result;
 	}
 	return has_conflict ? RUMOR_CONFLICT : RUMOR_OK;
-}
-
-/* Returns whether it has warned. A quorum finds every conflict. */
-static bool
-warn_if_cut_off(const struct invocation *invocation)
-{
-	json_auto_t *status = nullptr;
-
-	if (!quorum_is_waived(invocation))
-		return false;
-
-	enum rumor_result result =
-		daemon_try(invocation->rumor, "cluster.status", NULL, &status);
-
-	if (result != RUMOR_OK) {
-		report_note_failure(invocation, result,
-			"warning: cannot check whether this node is cut off");
-		return true;
-	}
-
-	bool is_cut_off = daemon_may_be_cut_off(status);
-
-	if (is_cut_off)
-		report_note(
-			"warning: this node may be cut off (see rumor status), so this "
-			"edit may overwrite a change on another host, or be lost");
-	return is_cut_off;
 }
 
 /* --- writing --- */
@@ -149,7 +119,7 @@ write_steps(struct edit *edit)
 		json_auto_t *single = json_pack("[O]", step);
 
 		convert_expiry(step);
-		result = editor_check_signals(&edit->editor, 0);
+		result = editor_check_signals(&edit->editor);
 		if (result == RUMOR_OK)
 			result = writer_run(
 				edit->invocation, single, take_response, edit);
@@ -172,8 +142,6 @@ save(struct edit *edit)
 	result = wait_for_sync(edit->invocation);
 	if (result == RUMOR_OK)
 		result = check_conflicts(edit);
-	if (result == RUMOR_OK)
-		warn_if_cut_off(edit->invocation);
 	return result == RUMOR_OK ? write_steps(edit) : result;
 }
 
@@ -199,17 +167,12 @@ static enum rumor_result
 edit_and_save(struct edit *edit)
 {
 	const struct draft *draft = &edit->draft;
-	enum rumor_result result = RUMOR_OK;
 
 	editor_init(&edit->editor, edit->invocation);
-	if (warn_if_cut_off(edit->invocation) && isatty(STDERR_FILENO) == 1) {
-		report_note(
-			"the editor opens in %u s; press Ctrl-C to cancel", PAUSE_S);
-		result = editor_check_signals(&edit->editor, PAUSE_S * 1000);
-	}
-	if (result == RUMOR_OK)
-		result = editor_run(&edit->editor,
-			draft->is_prefix ? "keys.json" : draft->name, draft->text);
+
+	enum rumor_result result = editor_run(&edit->editor,
+		draft->is_prefix ? "keys.json" : draft->name, draft->text);
+
 	if (result == RUMOR_OK)
 		result = save(edit);
 
@@ -228,6 +191,10 @@ check_options(struct invocation *invocation)
 
 	if (name[0] == '\0' || !bytes_is_utf8(bytes_of_string(name)))
 		return report_usage(invocation, "KEY must be UTF-8, and not empty");
+	if (invocation_has(invocation, "force")) {
+		json_object_set_new(invocation->options, "wait", json_string("local"));
+		json_object_set_new(invocation->params, "wait", json_string("local"));
+	}
 	quorum_use_by_default(invocation);
 	return quorum_read_options(invocation);
 }
@@ -249,11 +216,13 @@ run(struct invocation *invocation)
 		return result;
 	draft_init(&edit.draft, invocation, info);
 	result = draft_read(&edit.draft);
-	if (result == RUMOR_OK) {
-		hint_warn_if_misspelled(invocation,
+	if (result == RUMOR_OK)
+		result = hint_check_spelling(invocation,
 			edit.draft.is_prefix ? HINT_PREFIX : HINT_KEY, edit.draft.name);
+	if (result == RUMOR_OK && !edit.draft.is_prefix)
+		result = hint_check_new_key(invocation);
+	if (result == RUMOR_OK)
 		result = edit_and_save(&edit);
-	}
 	draft_fini(&edit.draft);
 	return result;
 }
@@ -262,6 +231,9 @@ static const struct option_entry options[] = {
 	{.name = "prefix", .summary = "edit the keys below KEY as a JSON object"},
 	{"wait", "MODE", "majority (default), all, or local for no quorum",
 		.param = "wait"},
+	{.name = "force",
+		.summary = "edit even on a host that is cut off, as --wait local",
+		.excludes = "wait"},
 	{0},
 };
 

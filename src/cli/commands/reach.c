@@ -51,9 +51,12 @@ run(struct invocation *invocation)
 		output_json(answer);
 	else
 		print(answer);
-	if (field_count(answer, "have") < field_count(answer, "members"))
+	output_flush();
+	result = daemon_check_contact(invocation);
+	if (result == RUMOR_OK &&
+		field_count(answer, "have") < field_count(answer, "members"))
 		return RUMOR_NEGATIVE;
-	return RUMOR_OK;
+	return result;
 }
 
 const struct command command_reach = {
@@ -65,7 +68,7 @@ const struct command command_reach = {
 	.text = "Waits up to --timeout until all live members have this node's version "
 		"of KEY, then prints how many have it and how long the write took to "
 		"reach them. The exit status is 1 if a member lacks the write or the "
-		"key does not exist.",
+		"key does not exist, and 4 if this host is cut off.",
 	.options = only_json,
 	.run = run,
 };

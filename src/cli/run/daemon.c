@@ -260,16 +260,30 @@ daemon_call(struct invocation *invocation)
 }
 
 bool
-daemon_reaches_nobody(const json_t *status)
-{
-	return strcmp(field_text(status, "reach"), "none") == 0;
-}
-
-bool
 daemon_may_be_cut_off(const json_t *status)
 {
-	return daemon_reaches_nobody(status) ||
-	       strcmp(field_text(status, "reach"), "minority") == 0;
+	const char *reach = field_text(status, "reach");
+
+	return strcmp(reach, "none") == 0 || strcmp(reach, "minority") == 0;
+}
+
+enum rumor_result
+daemon_check_contact(struct invocation *invocation)
+{
+	json_auto_t *status = nullptr;
+	enum rumor_result result =
+		daemon_ask(invocation, "cluster.status", NULL, &status);
+
+	if (result != RUMOR_OK)
+		return result;
+	if (!field_is_true(status, "synced"))
+		return report(RUMOR_TIMEOUT, "this node is not synced, so it may not "
+					     "know all members (see rumor status)");
+	if (daemon_may_be_cut_off(status))
+		return report(RUMOR_TIMEOUT, "this node reaches no majority of its "
+					     "cluster, so it may be cut "
+					     "off itself (see rumor status)");
+	return RUMOR_OK;
 }
 
 json_t *

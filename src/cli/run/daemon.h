@@ -64,10 +64,13 @@ enum rumor_result daemon_pipeline(struct invocation *invocation, const json_t *r
  * described at `struct command`. Errors are those of daemon_ask(). */
 enum rumor_result daemon_call(struct invocation *invocation);
 
-/* Whether this result of cluster.status shows a node that reaches none of its cluster,
- * or no majority. One that has yet to sync reaches nobody. */
-bool daemon_reaches_nobody(const json_t *status);
+/* Whether this result of cluster.status shows a node that reaches no majority of its
+ * cluster. One that has yet to sync reaches nobody. */
 bool daemon_may_be_cut_off(const json_t *status);
+
+/* For a result that is to stand for the whole cluster. Reports a failure, and
+ * RUMOR_TIMEOUT if the node may be cut off. */
+enum rumor_result daemon_check_contact(struct invocation *invocation);
 
 /* Returns the param `wait` that leaves a condition to this node, for the daemon with
  * this result of server.info. NULL for 0.7, which does so anyway and refuses the param.

@@ -179,14 +179,11 @@ editor_run(struct editor *editor, const char *key, struct bytes text)
 }
 
 enum rumor_result
-editor_check_signals(struct editor *editor, unsigned wait_ms)
+editor_check_signals(struct editor *editor)
 {
-	uint64_t until_ms = loop_now() + wait_ms;
-
-	while (loop_next(&editor->loop, until_ms) != EVENT_SIGNAL)
-		if (loop_now() >= until_ms)
-			return RUMOR_OK;
-	return report_signal(editor->loop.signal);
+	return loop_next(&editor->loop, loop_now()) == EVENT_SIGNAL
+		       ? report_signal(editor->loop.signal)
+		       : RUMOR_OK;
 }
 
 static int

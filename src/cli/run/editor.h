@@ -33,5 +33,5 @@ void editor_fini(struct editor *editor, bool keeps_text);
  * n asks the command to exit. Ctrl-C is left to the editor. */
 enum rumor_result editor_run(struct editor *editor, const char *key, struct bytes text);
 
-/* Returns 128 + n if the signal n has come outside editor_run(), or comes in time. */
-enum rumor_result editor_check_signals(struct editor *editor, unsigned wait_ms);
+/* Returns 128 + n if the signal n has come outside editor_run(). */
+enum rumor_result editor_check_signals(struct editor *editor);

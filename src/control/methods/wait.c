@@ -11,6 +11,7 @@
 #include "control/call/gate.h"
 #include "control/clients/topics.h"
 #include "control/methods/methods.h"
+#include "control/health/quorum.h"
 #include "control/health/readiness.h"
 #include "control/rpc/failure.h"
 #include "control/rpc/reply.h"
@@ -28,6 +29,9 @@
 #define FACT_INTERVAL_US (20 * MS_US)
 
 #define VOTERS_WAIT_US (1 * SECOND_US)
+
+/* No topic tells when a node reaches its cluster again. */
+#define REACH_INTERVAL_US (100 * MS_US)
 
 struct waiting {
 	uint64_t voters_until_us; /* see awaits_voters(); 0 before */
@@ -242,6 +246,21 @@ look(struct call *call, char missing[FAILURE_TEXT_SIZE])
 	look_at_fact(call, missing);
 }
 
+/* What all live members have says nothing of the cluster while most of it is out of
+ * reach, unless the client has said how many members suffice. */
+static bool
+lacks_majority(const struct call *call)
+{
+	const struct args *args = &call->args;
+	struct quorum_report report;
+
+	if (args->members > 0 || args->wait == WAIT_LOCAL ||
+		(!args->converged && args->fact.data == NULL))
+		return false;
+	quorum_report_take(&report, call_node(call));
+	return report.reach != CLUSTER_REACH_MAJORITY;
+}
+
 /* --- waiting --- */
 
 /* Long waits all fall due at the same moment, and only the first of them asks. */
@@ -299,6 +318,14 @@ go_on(struct call *call)
 	if (args->fact.data != NULL)
 		waiting->look_at_us = now_us + FACT_INTERVAL_US;
 	look(call, missing);
+
+	bool is_cut_off = missing[0] == '\0' && lacks_majority(call);
+
+	if (is_cut_off)
+		add(missing,
+			"this node reaches no majority of its cluster, so it may be "
+			"cut off; see rumor status, or say with --members how many "
+			"members suffice");
 	if (missing[0] == '\0' && now_us < until_us && awaits_voters(call, waiting)) {
 		call_wait(call, go_on,
 			waiting->voters_until_us < until_us ? waiting->voters_until_us
@@ -319,6 +346,8 @@ go_on(struct call *call)
 		if (waiting->ask_at_us < until_us)
 			until_us = waiting->ask_at_us;
 	}
+	if (is_cut_off && now_us + REACH_INTERVAL_US < until_us)
+		until_us = now_us + REACH_INTERVAL_US;
 	call_wait(call, go_on, until_us);
 	return ERR_OK;
 }
