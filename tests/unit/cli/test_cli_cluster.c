@@ -250,7 +250,7 @@ END_TEST
 
 START_TEST(leave_says_nothing)
 {
-	struct run run = RUN_WITH(ANSWERS(RESULT(1, "{}")), "leave");
+	struct run run = RUN_WITH(ANSWERS(RESULT(1, "{}")), "leave", "--force");
 
 	ASSERT_RUN(run, 0, "", "");
 	ck_assert_ptr_nonnull(strstr(fake.requests[0], "\"member.leave\""));

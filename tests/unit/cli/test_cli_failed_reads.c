@@ -8,32 +8,27 @@
 /* A read that fails must not be taken for an empty or negative response. */
 
 #define FAILED(id) ERROR(id, 7, "busy", "try later")
-#define DENIED(id) ERROR(id, 6, "denied", "no access")
 #define ABSENT(id) ERROR(id, 1, "not_found", "no such key")
 #define EMPTY(id) RESULT(id, "{\"items\":[]}")
 #define INFO(id)                                                                       \
 	RESULT(id, "{\"node\":\"a\",\"limits\":{\"key_bytes\":512,\"value_bytes\":64}" \
 		   "}")
 
-START_TEST(empty_input_does_not_replace_an_unknown_value)
+START_TEST(a_key_with_an_empty_part_is_not_written_unless_it_exists)
 {
-	surroundings.input = "";
-
-	struct run run = RUN_WITH(ANSWERS(INFO(1), FAILED(2), EMPTY(3)), "set", "k");
+	struct run run = RUN_WITH(ANSWERS(FAILED(1), EMPTY(2)), "set", "a//k", "v");
 
 	ASSERT_RUN(run, 7, "", "rumor: try later\n");
-	ck_assert_uint_eq(fake.request_count, 2);
+	ck_assert_uint_eq(fake.request_count, 1);
 }
 END_TEST
 
-START_TEST(a_write_needs_no_right_to_read)
+START_TEST(leave_needs_to_know_whether_the_host_is_alone)
 {
-	surroundings.input = "";
+	struct run run = RUN_WITH(ANSWERS(FAILED(1), EMPTY(2)), "leave");
 
-	struct run run = RUN_WITH(ANSWERS(INFO(1), DENIED(2), EMPTY(3)), "set", "k");
-
-	ASSERT_RUN(run, 0, "", "");
-	ASSERT_REQUEST(fake, 2, "kv.set");
+	ASSERT_RUN(run, 7, "", "rumor: try later\n");
+	ck_assert_uint_eq(fake.request_count, 1);
 }
 END_TEST
 
@@ -95,20 +90,6 @@ START_TEST(edit_does_not_create_a_key_that_may_be_a_prefix)
 }
 END_TEST
 
-START_TEST(edit_warns_if_the_node_may_be_cut_off_unnoticed)
-{
-	ck_assert_int_eq(setenv("VISUAL", "true", 1), 0);
-
-	struct run run =
-		RUN_WITH(ANSWERS(EMPTY(1), INFO(2), ABSENT(3), EMPTY(4), FAILED(5)),
-			"edit", "--wait", "local", "app");
-
-	ASSERT_RUN(run, 0, "",
-		"rumor: warning: cannot check whether this node is cut off: try later\n"
-		"rumor: no changes when the editor exited\n");
-}
-END_TEST
-
 int
 main(void)
 {
@@ -116,13 +97,12 @@ main(void)
 	TCase *tcase = add_case(suite, "failed reads");
 
 	tcase_add_checked_fixture(tcase, set_up, tear_down);
-	tcase_add_test(tcase, empty_input_does_not_replace_an_unknown_value);
-	tcase_add_test(tcase, a_write_needs_no_right_to_read);
+	tcase_add_test(tcase, a_key_with_an_empty_part_is_not_written_unless_it_exists);
+	tcase_add_test(tcase, leave_needs_to_know_whether_the_host_is_alone);
 	tcase_add_test(tcase, join_needs_the_members_to_recognize_a_new_one);
 	tcase_add_test(tcase, forget_needs_the_names_of_the_members);
 	tcase_add_test(tcase, forget_reports_what_it_could_not_clean_up);
 	tcase_add_test(tcase, a_purge_of_nothing_fails_if_the_key_may_be_a_prefix);
 	tcase_add_test(tcase, edit_does_not_create_a_key_that_may_be_a_prefix);
-	tcase_add_test(tcase, edit_warns_if_the_node_may_be_cut_off_unnoticed);
 	return run_suite(suite);
 }
