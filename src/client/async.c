@@ -7,10 +7,8 @@
 #include "base/now.h"
 #include "client/call.h"
 #include "client/connection.h"
-#include "client/lease.h"
 #include "client/ownership.h"
 #include "client/session.h"
-#include "client/standing.h"
 #include "os/clock.h"
 
 /* No call is accepted while this much is unsent. */
@@ -317,37 +315,19 @@ async_tell(struct rumor *rumor)
 
 /* --- calls --- */
 
-static bool
-is_watch(const char *method)
-{
-	return strcmp(method, "kv.watch") == 0 || strcmp(method, "member.watch") == 0;
-}
-
-/* The library restores these after a restart, for which it must know the outcome of
- * each write before it sends the next. */
-static bool
-changes_held_key(const struct rumor *rumor, const char *method, const json_t *params)
-{
-	const json_t *key = json_object_get(params, "key");
-
-	if (strcmp(method, "kv.set") != 0 && strcmp(method, "kv.delete") != 0)
-		return strcmp(method, "lock.acquire") == 0 ||
-		       strcmp(method, "lock.release") == 0;
-	return json_is_true(json_object_get(params, "ephemeral")) ||
-	       ephemeral_is_held(rumor, key) || lease_find_held(rumor, key) != NULL;
-}
-
 /* Returns why a request is invalid, or NULL. */
 static const char *
 find_fault(const struct rumor *rumor, const struct rumor_request *request)
 {
 	if (request->method == NULL || request->handler == NULL)
 		return "a request requires a method and a handler";
-	if (is_watch(request->method) && request->notification_handler == NULL)
+	if (call_is_watch(request->method) && request->notification_handler == NULL)
 		return "a watch requires a notification handler";
 	if (strcmp(request->method, "kv.unwatch") == 0)
 		return "use rumor_cancel() or rumor_unwatch() to end a watch";
-	if (changes_held_key(rumor, request->method, request->params))
+	/* The library restores these after a restart, for which it must know the
+	 * outcome of each write before it sends the next. */
+	if (call_changes_held_key(rumor, request->method, request->params))
 		return "ephemeral keys and locks require blocking calls";
 	return NULL;
 }
@@ -379,7 +359,7 @@ submit(struct rumor *rumor, const struct rumor_request *request)
 		.reference_count = 1,
 		.id = ++async->id,
 		.request_id = rumor->id,
-		.final_id = is_watch(request->method) ? 0 : rumor->id,
+		.final_id = call_is_watch(request->method) ? 0 : rumor->id,
 		.timeout_ms = request->timeout_ms > 0
 				      ? request->timeout_ms
 				      : call_timeout_ms(rumor, request->method,

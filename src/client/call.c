@@ -138,6 +138,25 @@ call_is_write(const char *method)
 	return is_among(method, writes, countof(writes));
 }
 
+bool
+call_is_watch(const char *method)
+{
+	return strcmp(method, "kv.watch") == 0 || strcmp(method, "member.watch") == 0;
+}
+
+bool
+call_changes_held_key(
+	const struct rumor *rumor, const char *method, const json_t *params)
+{
+	const json_t *key = json_object_get(params, "key");
+
+	if (strcmp(method, "kv.set") != 0 && strcmp(method, "kv.delete") != 0)
+		return strcmp(method, "lock.acquire") == 0 ||
+		       strcmp(method, "lock.release") == 0;
+	return json_is_true(json_object_get(params, "ephemeral")) ||
+	       ephemeral_is_held(rumor, key) || lease_find_held(rumor, key) != NULL;
+}
+
 /* Whether the daemon may hold the request until the node is ready for it, for a time
  * that the params leave open. */
 static bool
@@ -178,10 +197,13 @@ call_queue_request(struct rumor *rumor, const struct rumor_request *request)
 {
 	struct queue *output = &rumor->output;
 	size_t queued = output->end - output->start;
+	bool is_under_lock = call_is_write(request->method) &&
+			     strncmp(request->method, "lock.", strlen("lock.")) != 0 &&
+			     leases_end_ms(rumor) > clock_boot_ms();
 	json_error_t error;
 	json_auto_t *message = json_pack_ex(&error, 0, "{ss sI so* so* ss sO*}",
 		"jsonrpc", "2.0", "id", rumor->id + 1, "awaited",
-		request->is_awaited ? json_true() : NULL, "timeout_ms",
+		request->is_awaited || is_under_lock ? json_true() : NULL, "timeout_ms",
 		daemon_timeout(rumor, request), "method", request->method, "params",
 		request->params);
 
@@ -197,6 +219,8 @@ call_queue_request(struct rumor *rumor, const struct rumor_request *request)
 		return fail_memory(rumor);
 	}
 	rumor->id++;
+	if (is_under_lock)
+		rumor->locked_write_id = rumor->id;
 	return RUMOR_OK;
 }
 
@@ -372,16 +396,14 @@ call_take_line(struct rumor *rumor, struct bytes line)
 	return RUMOR_OK;
 }
 
-enum rumor_result
-call_wait(struct rumor *rumor, json_int_t id, unsigned timeout_ms, bool is_write,
-	json_t **ret_result)
+/* Handles what arrives until the request `id` is answered or lost. */
+static enum rumor_result
+receive_until(struct rumor *rumor, json_int_t id, unsigned timeout_ms, bool is_write)
 {
-	struct waiter waiter = {.next = rumor->waiters, .id = id};
 	uint64_t deadline_ms = clock_boot_ms() + timeout_ms;
 	enum rumor_result result = RUMOR_OK;
 	struct bytes line;
 
-	rumor->waiters = &waiter;
 	connection_send(rumor);
 	while (result == RUMOR_OK && id > rumor->answered_id) {
 		bool is_idle = false;
@@ -397,6 +419,19 @@ call_wait(struct rumor *rumor, json_int_t id, unsigned timeout_ms, bool is_write
 			!connection_wait(rumor, deadline_ms))
 			result = fail_timeout(rumor, timeout_ms, is_write);
 	}
+	return result;
+}
+
+enum rumor_result
+call_wait(struct rumor *rumor, json_int_t id, unsigned timeout_ms, bool is_write,
+	json_t **ret_result)
+{
+	struct waiter waiter = {.next = rumor->waiters, .id = id};
+
+	rumor->waiters = &waiter;
+
+	enum rumor_result result = receive_until(rumor, id, timeout_ms, is_write);
+
 	rumor->waiters = waiter.next;
 	if (waiter.answer != NULL)
 		result = answer_read(rumor, waiter.answer, ret_result);
@@ -411,19 +446,47 @@ call_wait(struct rumor *rumor, json_int_t id, unsigned timeout_ms, bool is_write
 
 /* --- calls --- */
 
-/* Whether a new connection would lose anything. The library restores its own watches,
- * but a notification handler may serve one that it does not know of. */
+/* Whether a new connection would lose anything. The library restores its watches. */
 static bool
 needs_connection(const struct rumor *rumor)
 {
 	for (const struct standing *it = rumor->standing; it != NULL; it = it->next)
 		if (!it->is_ended && it->watch.handler == NULL)
 			return true;
-	for (const struct lease *it = rumor->leases; it != NULL; it = it->next)
-		if (it->state != LEASE_ENDED || it->deadline_ms > clock_boot_ms())
-			return true;
-	return rumor->async.calls != NULL || rumor->waiters != NULL ||
-	       rumor->handler != NULL;
+	return leases_end_ms(rumor) > clock_boot_ms() || rumor->async.calls != NULL ||
+	       rumor->waiters != NULL || rumor->has_generic_watch;
+}
+
+static enum rumor_result
+send_and_wait(struct rumor *rumor, const struct rumor_request *request,
+	unsigned timeout_ms, json_t **ret_result)
+{
+	enum rumor_result result = call_queue_request(rumor, request);
+
+	if (result != RUMOR_OK)
+		return result;
+	rumor->has_generic_watch |= call_is_watch(request->method);
+	return call_wait(rumor, rumor->id, timeout_ms, request->is_awaited, ret_result);
+}
+
+/* Writes on a second connection, which ends with the call. The earlier requests are
+ * answered first, or the write could overtake them. */
+static enum rumor_result
+write_separately(struct rumor *rumor, const struct rumor_request *request,
+	unsigned timeout_ms, json_t **ret_result)
+{
+	enum rumor_result result = receive_until(rumor, rumor->id, timeout_ms, false);
+	struct rumor *second;
+
+	if (result != RUMOR_OK)
+		return result;
+	if (rumor_open(rumor->path, rumor->has_timeout ? rumor->timeout_ms : 0,
+		    &second) != RUMOR_OK)
+		return connection_fail_with(rumor, errno);
+	result = send_and_wait(second, request, timeout_ms, ret_result);
+	result = fail(rumor, result, second->error_reason, second->error_text);
+	rumor_close(second);
+	return result;
 }
 
 enum rumor_result
@@ -439,19 +502,20 @@ rumor_call(struct rumor *rumor, const char *method, json_t *params, json_t **ret
 	result = lease_call_begin(rumor, method, params, &call);
 	if (result == RUMOR_OK && call.acquired == NULL)
 		result = ephemeral_begin(rumor, method, params, &key);
-	if (result == RUMOR_OK)
-		result = call_queue_request(
-			rumor, &(struct rumor_request){.method = method,
-				       .params = call.params,
-				       .is_awaited = is_write});
-	if (result == RUMOR_OK) {
-		json_int_t id = rumor->id;
 
-		result = call_wait(rumor, id,
-			lease_call_timeout_ms(rumor, method, params,
-				call_timeout_ms(rumor, method, params)),
-			is_write, ret_result);
-		is_unanswered = rumor->answered_id < id;
+	const struct rumor_request request = {
+		.method = method, .params = call.params, .is_awaited = is_write};
+	unsigned timeout_ms = lease_call_timeout_ms(
+		rumor, method, params, call_timeout_ms(rumor, method, params));
+
+	if (result == RUMOR_OK && is_write && needs_connection(rumor) &&
+		!call_changes_held_key(rumor, method, params)) {
+		result = write_separately(rumor, &request, timeout_ms, ret_result);
+	} else if (result == RUMOR_OK) {
+		json_int_t id = rumor->id + 1;
+
+		result = send_and_wait(rumor, &request, timeout_ms, ret_result);
+		is_unanswered = result == RUMOR_TIMEOUT && rumor->answered_id < id;
 	}
 	ephemeral_end(
 		rumor, method, params, key, result == RUMOR_OK ? *ret_result : NULL);

@@ -36,7 +36,15 @@ enum rumor_result call_wait(struct rumor *rumor, json_int_t id, unsigned timeout
 /* Whether the method changes something. */
 bool call_is_write(const char *method);
 
-/* Like call_queue(), with the request's `is_awaited` and `timeout_ms`. */
+bool call_is_watch(const char *method);
+
+/* Whether the request creates, writes or releases an ephemeral key or a lock of this
+ * connection. */
+bool call_changes_held_key(
+	const struct rumor *rumor, const char *method, const json_t *params);
+
+/* Like call_queue(), with the request's `is_awaited` and `timeout_ms`. A write under
+ * a lock is always awaited. */
 enum rumor_result call_queue_request(
 	struct rumor *rumor, const struct rumor_request *request);
 

@@ -233,6 +233,7 @@ connection_close(struct rumor *rumor, int error)
 	rumor->searched_len = 0;
 	rumor->answered_id = rumor->id;
 	rumor->first_id = rumor->id + 1;
+	rumor->has_generic_watch = false;
 	node_state_fini(&rumor->node);
 	rumor->status_id = 0;
 	rumor->refusal_count = 0;

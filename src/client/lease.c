@@ -411,6 +411,20 @@ leases_wake_ms(const struct rumor *rumor, uint64_t time_ms)
 	return time_ms;
 }
 
+uint64_t
+leases_end_ms(const struct rumor *rumor)
+{
+	uint64_t end_ms = 0;
+
+	for (const struct lease *it = rumor->leases; it != nullptr; it = it->next) {
+		if (it->state == LEASE_HELD)
+			return UINT64_MAX;
+		if (it->deadline_ms > end_ms)
+			end_ms = it->deadline_ms;
+	}
+	return end_ms;
+}
+
 /* --- telling --- */
 
 bool

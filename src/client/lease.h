@@ -102,6 +102,10 @@ void leases_advance(struct rumor *rumor);
 /* Returns when leases_advance() is due, or `time_ms` if that is earlier. 0 is never. */
 uint64_t leases_wake_ms(const struct rumor *rumor, uint64_t time_ms);
 
+/* Returns until when the program may work under any of its locks: UINT64_MAX while one
+ * is held, and otherwise the end of the last grace period, or 0. */
+uint64_t leases_end_ms(const struct rumor *rumor);
+
 /* Returns whether there is a "kv.lost" to deliver, and delivers it. */
 bool leases_have_news(const struct rumor *rumor);
 void leases_tell(struct rumor *rumor);

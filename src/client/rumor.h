@@ -12,9 +12,9 @@
  * only one thread at a time may use a connection. No call prints anything, exits, or
  * changes how signals are handled.
  *
- * A blocking write that gets no answer in time may still take effect. The library then
- * reconnects, so that the daemon skips the write unless it has begun; but not while the
- * connection has locks, ephemeral keys, asynchronous calls or a notification handler.
+ * If a blocking write gets no answer in time, the library hangs up, so that the daemon
+ * skips the write unless it has begun. While the connection has locks, ephemeral keys
+ * or asynchronous calls, writes of other keys use a second one for that.
  *
  * After fork(2), a connection belongs to the first process that uses it. Calls in the
  * others return RUMOR_INVALID with the reason "forked". A child that does not use it
@@ -450,7 +450,7 @@ struct rumor_request {
 		void *reserved[4];
 		struct {
 			/* The daemon skips this write if the connection is closed
-			 * before its turn, as it does for blocking calls. */
+			 * before its turn. Implied while it holds a lock. */
 			bool is_awaited;
 			char unused[4 * sizeof(void *) - sizeof(bool)];
 		};

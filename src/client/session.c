@@ -240,18 +240,35 @@ next_timer_ms(const struct rumor *rumor)
 	return leases_wake_ms(rumor, earlier_ms(rumor->again_ms, rumor->async.due_ms));
 }
 
+/* Hangs up if a write under a lock is unanswered when the lock ends, since a stalled
+ * daemon would execute it after those of the next holder. Returns when that is due, or
+ * 0. */
+static uint64_t
+withdraw_locked_write(struct rumor *rumor)
+{
+	if (rumor->locked_write_id <= rumor->answered_id)
+		return 0;
+	if (leases_end_ms(rumor) > clock_boot_ms())
+		return leases_end_ms(rumor);
+	connection_close(rumor, ETIMEDOUT);
+	return 0;
+}
+
 /* Chooses when the program is woken. */
 static void
 plan(struct rumor *rumor)
 {
+	uint64_t withdrawal_ms = withdraw_locked_write(rumor);
+
 	if (rumor->fd < 0 && rumor->again_ms == 0)
 		session_retry_later(rumor, &rumor->loss_count);
-	connection_wake(rumor, rumor->has_more || standing_has_news(rumor) ||
-					       leases_have_news(rumor) ||
-					       rumor->async.events != NULL ||
-					       connection_has_line(rumor)
-				       ? WAKE_AT_ONCE
-				       : next_timer_ms(rumor));
+	connection_wake(
+		rumor, rumor->has_more || standing_has_news(rumor) ||
+				       leases_have_news(rumor) ||
+				       rumor->async.events != NULL ||
+				       connection_has_line(rumor)
+			       ? WAKE_AT_ONCE
+			       : earlier_ms(next_timer_ms(rumor), withdrawal_ms));
 }
 
 /* --- calls and handlers --- */

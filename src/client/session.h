@@ -40,10 +40,12 @@ struct rumor {
 
 	/* Requests and their answers. */
 	unsigned timeout_ms;
-	bool has_timeout;       /* the program has chosen it */
-	json_int_t id;          /* of the last request */
-	json_int_t first_id;    /* of the first request on this connection */
-	json_int_t answered_id; /* of the last request that was answered or lost */
+	bool has_timeout;           /* the program has chosen it */
+	json_int_t id;              /* of the last request */
+	json_int_t first_id;        /* of the first request on this connection */
+	json_int_t answered_id;     /* of the last request that was answered or lost */
+	json_int_t locked_write_id; /* of the last write that was sent under a lock */
+	bool has_generic_watch; /* from rumor_call(), so it ends with the connection */
 	struct waiter *waiters;
 	struct async async;
 

@@ -268,12 +268,14 @@ EXTRA_DIST += $(SYSTEM_TESTS) tests/system/packages.test $(BOOTED_TESTS) \
 
 SYSTEM_TOOLS = tests/system/acks tests/system/load tests/system/noise-vectors tests/system/raise \
 	tests/system/spread tests/system/stranger tests/system/told tests/system/trickle \
-	tests/system/watchers
+	tests/system/watchers tests/system/holder
 EXTRA_PROGRAMS += $(SYSTEM_TOOLS)
 CLEANFILES += $(SYSTEM_TOOLS)
 MEASURE = tests/system/measure.c tests/system/measure.h
 tests_system_acks_SOURCES = tests/system/acks.c $(MEASURE)
 tests_system_acks_LDADD =
+tests_system_holder_SOURCES = tests/system/holder.c
+tests_system_holder_LDADD = libclient.la libbase.la $(JANSSON_LIBS)
 tests_system_load_SOURCES = tests/system/load.c $(MEASURE)
 tests_system_load_LDADD =
 tests_system_noise_vectors_SOURCES = tests/system/noise-vectors.c

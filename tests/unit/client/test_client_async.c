@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MIT */
+#include <poll.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
 #include "client/session.h"
 #include "run.h"
@@ -282,6 +284,7 @@ time_out_a_write(void)
 START_TEST(a_write_that_times_out_ends_the_connection)
 {
 	begin(ANSWERS(SILENCE, DONE(2)));
+	rumor_set_notification_handler(rumor, note_notification, nullptr);
 	time_out_a_write();
 	assert_lost("timeout");
 	ck_assert_int_eq(set_key("v", 1), RUMOR_OK);
@@ -298,25 +301,54 @@ START_TEST(a_timeout_that_the_daemon_reports_keeps_the_connection)
 }
 END_TEST
 
-START_TEST(a_timeout_costs_no_lock_key_or_other_call)
+/* The daemon is busy with the first connection, so a second one is still waiting. */
+static bool
+has_second_connection(void)
+{
+	return poll(&(struct pollfd){.fd = fake.listener, .events = POLLIN}, 1, 0) == 1;
+}
+
+START_TEST(a_timeout_costs_no_lock_key_or_generic_watch)
 {
 	const struct rumor_write key = {.key = "e", .ephemeral = true};
+	char request[200] = "";
 	unsigned id;
 
-	begin(ANSWERS(_i == 0 ? LEASE(1, "1", 60000) : _i == 1 ? DONE(1) : SILENCE));
+	begin(ANSWERS(_i == 0 ? LEASE(1, "1", 60000) : DONE(1)));
 	if (_i == 0)
 		ck_assert_int_eq(
 			rumor_lock(rumor, &(struct rumor_lock){.key = "l"}, &id),
 			RUMOR_OK);
 	else if (_i == 1)
 		ck_assert_int_eq(rumor_set(rumor, &key, NULL), RUMOR_OK);
-	else if (_i == 2)
-		start("kv.get");
 	else
-		rumor_set_notification_handler(rumor, note_notification, NULL);
+		ck_assert_int_eq(call("kv.watch"), RUMOR_OK);
 	time_out_a_write();
 	ck_assert_int_ge(rumor->fd, 0);
+	ck_assert(has_second_connection());
+
+	int second = accept(fake.listener, nullptr, nullptr);
+
+	ck_assert_int_gt(recv(second, request, sizeof(request) - 1, MSG_DONTWAIT), 0);
+	ck_assert_ptr_nonnull(strstr(request, "\"awaited\":true"));
+	ck_assert_int_eq(recv(second, request, sizeof(request), MSG_DONTWAIT), 0);
+	close(second);
 	end();
+	ck_assert_uint_eq(fake.request_count, 1);
+}
+END_TEST
+
+START_TEST(a_write_overtakes_no_earlier_call)
+{
+	begin(ANSWERS(DONE(1), SILENCE));
+	ck_assert_int_eq(call("x"), RUMOR_OK);
+	start("kv.set");
+	rumor_set_timeout(rumor, 50);
+	ck_assert_int_eq(set_key("v", 1), RUMOR_TIMEOUT);
+	ck_assert_int_ge(rumor->fd, 0);
+	ck_assert(!has_second_connection());
+	end();
+	ck_assert_uint_eq(fake.request_count, 2);
 }
 END_TEST
 
@@ -340,6 +372,7 @@ main(void)
 	tcase_add_test(tcase, an_asynchronous_write_is_awaited_only_on_request);
 	tcase_add_test(tcase, a_write_that_times_out_ends_the_connection);
 	tcase_add_test(tcase, a_timeout_that_the_daemon_reports_keeps_the_connection);
-	tcase_add_loop_test(tcase, a_timeout_costs_no_lock_key_or_other_call, 0, 4);
+	tcase_add_loop_test(tcase, a_timeout_costs_no_lock_key_or_generic_watch, 0, 3);
+	tcase_add_test(tcase, a_write_overtakes_no_earlier_call);
 	return run_suite(suite);
 }

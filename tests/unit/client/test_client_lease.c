@@ -236,16 +236,36 @@ END_TEST
 
 START_TEST(a_grant_that_comes_after_the_timeout_is_released)
 {
-	begin(ANSWERS(SILENCE, LEASE(1, "1", 15000) DONE(2), DONE(3)));
+	begin(ANSWERS(WATCHED(1), SILENCE, LEASE(2, "1", 15000) DONE(3), DONE(4)));
+	ck_assert_int_eq(call("kv.watch"), RUMOR_OK); /* so the connection is kept */
 	rumor_set_timeout(rumor, 1);
 	ck_assert_int_eq(set_lock(), RUMOR_TIMEOUT);
 	rumor_set_timeout(rumor, 0);
 	ck_assert_int_eq(call("x"), RUMOR_OK);
-	process_until_answered(3);
+	process_until_answered(4);
 	ASSERT_TOLD("");
 	ck_assert_ptr_null(rumor->leases);
 	end();
-	ASSERT_REQUEST(fake, 2, "lock.release");
+	ASSERT_REQUEST(fake, 3, "lock.release");
+}
+END_TEST
+
+START_TEST(an_unanswered_ephemeral_write_ends_with_the_lease)
+{
+	const struct rumor_write write = {.key = "address", .ephemeral = true};
+
+	begin_locked(ANSWERS(LEASE(1, "1", 15000), SILENCE));
+	rumor_set_timeout(rumor, 1);
+	ck_assert_int_eq(rumor_set(rumor, &write, nullptr), RUMOR_TIMEOUT);
+	skip(1100);
+	skip(5000);
+	ASSERT_TOLD("kv.lost:k ");
+	/* Hanging up would release the lock during its grace period. */
+	ck_assert_int_ge(rumor->fd, 0);
+	ck_assert_uint_eq(rumor->wake_ms, rumor->leases->deadline_ms);
+	skip(10000);
+	ck_assert_int_eq(rumor->fd, -1);
+	end();
 }
 END_TEST
 
@@ -290,6 +310,7 @@ main(void)
 		a_lock_from_rumor_set_is_resumed_and_deleted_by_its_first_version);
 	tcase_add_test(tcase, a_lock_is_not_resumed_after_a_failed_delete);
 	tcase_add_test(tcase, a_grant_that_comes_after_the_timeout_is_released);
+	tcase_add_test(tcase, an_unanswered_ephemeral_write_ends_with_the_lease);
 	tcase_add_test(tcase, a_read_cannot_block_through_the_grace_period);
 	return run_suite(suite);
 }
