@@ -194,6 +194,7 @@ track_rules(struct conf *conf, size_t old_count, bool adds, const char *origin)
 		conf->rule_sources[count++] = (struct conf_rule_source){
 			.text = mem_copy_string(rules->items[i].text),
 			.origin = mem_copy_string(origin),
+			.denies = rules->items[i].denies,
 		};
 	}
 	conf->rule_source_count = count;
@@ -363,10 +364,12 @@ find_dropped_rules(struct conf *conf)
 
 		if (source->dropped_by != NULL &&
 			!rules_contain(&conf->control.rules, source->text))
-			conf_tell(conf, LOG_WARNING,
-				"%s: warning: control.rules: `=` drops the rule "
+			conf_tell(conf, source->denies ? LOG_ERR : LOG_WARNING,
+				"%s: %scontrol.rules: `=` drops the rule "
 				"`%.80s` (%s); use `+=` to keep it, or remove it there",
-				source->dropped_by, source->text, source->origin);
+				source->dropped_by,
+				source->denies ? "" : "warning: ", source->text,
+				source->origin);
 	}
 }
 

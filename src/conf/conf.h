@@ -56,6 +56,7 @@ struct conf_rule_source {
 	char *text;
 	char *origin;
 	char *dropped_by; /* the origin of the `=` that replaced its list, or NULL */
+	bool denies;
 };
 
 struct conf {
@@ -104,6 +105,7 @@ struct conf {
 	size_t message_count;
 	bool has_error;     /* among the messages */
 	bool is_for_reload; /* a running daemon can keep its previous configuration */
+	bool has_foreign_environment; /* the daemon may have other variables */
 };
 
 /* Returns the defaults. */
@@ -138,10 +140,10 @@ void conf_tell(struct conf *conf, int level, const char *format, ...)
 	__attribute__((format(printf, 3, 4)));
 
 /* Adds an error for each two keys that contradict each other, and a warning for each
- * rule that was dropped or has an unknown subject; for a reload, such a denial is an
- * error. An advertised address without a port gets the port of node.bind, and the
- * built-in rules are added. Returns ERR_INVALID if any message is an error, also an
- * earlier one. */
+ * rule that was dropped or has an unknown subject. A dropped denial is an error, and
+ * for a reload also an unknown one. An advertised address without a port gets the port
+ * of node.bind, and the built-in rules are added. Returns ERR_INVALID if any message is
+ * an error, also an earlier one. */
 enum err conf_check(struct conf *conf);
 
 /* --- looking at it --- */

@@ -60,19 +60,6 @@ fail(struct reader *reader, unsigned line, const char *format, ...)
 	reader->at = "";
 }
 
-/* Reports what is valid but probably not meant, in the last word. */
-__attribute__((format(printf, 2, 3))) static void
-warn(struct reader *reader, const char *format, ...)
-{
-	char reason[CONF_REASON_SIZE];
-	va_list args;
-
-	va_start(args, format);
-	vsnprintf(reason, sizeof(reason), format, args);
-	va_end(args);
-	conf_tell(reader->conf, LOG_WARNING, "%s: warning: %s", reader->origin, reason);
-}
-
 static void
 skip(struct reader *reader, size_t len)
 {
@@ -168,12 +155,13 @@ read_variable(struct reader *reader)
 		*fallback = '\0';
 
 	const char *value = getenv(name);
+	bool is_warning = reader->conf->has_foreign_environment;
 
 	if (value == NULL && fallback == NULL)
-		warn(reader,
-			"`${%.60s}` is empty because the variable is not set; set it, "
-			"or write `${%.60s:-default}`",
-			name, name);
+		conf_tell(reader->conf, is_warning ? LOG_WARNING : LOG_ERR,
+			"%s: %sthe variable `%.60s` is not set; set it for rumord, or "
+			"write `${%.60s:-default}`",
+			reader->origin, is_warning ? "warning: " : "", name, name);
 	if (value == NULL)
 		value = fallback != NULL ? fallback + 2 : "";
 	while (*value != '\0' && !reader->is_broken)
@@ -217,23 +205,26 @@ is_in_word(const struct reader *reader)
 	       blank_len(reader) == 0;
 }
 
-/* Returns what is probably wrong with the next character of a word, or NULL. */
+/* Returns what is probably wrong with the next character of a word, or NULL. Taken
+ * literally, it would name another directory, or a prefix that protects no key. */
 static const char *
 suspect(const struct reader *reader, char quote)
 {
 	const char *at = reader->at;
 
 	if ((unsigned char)*at >= 0x80 && text_space_len(at) > 0)
-		return "this value contains a no-break space or an invisible character";
+		return "this value contains a no-break space or an invisible "
+		       "character; "
+		       "remove it, or write its bytes as \\xNN in double quotes";
 	if (quote != '\'' && at[0] == '$' &&
 		(isalpha((unsigned char)at[1]) || at[1] == '_'))
 		return "`$NAME` is not expanded; write `${NAME}`, or use single quotes "
 		       "if the `$` is intended";
 	if (quote == '\0' && *at == ';')
-		return "the `;` is part of this value; remove the semicolon, or quote "
+		return "unexpected `;` in this value; remove the semicolon, or quote "
 		       "the value if it is intended";
 	if (quote == '\0' && (text_curly_quote_len(at) > 0 || *at == '`'))
-		return "curly quotes (“ ” ‘ ’) and backticks are part of this value; "
+		return "curly quotes (“ ” ‘ ’) and backticks do not quote a value; "
 		       "use straight quotes (\")";
 	return NULL;
 }
@@ -293,7 +284,7 @@ read_word(struct reader *reader)
 		read_character(reader, quote);
 	}
 	if (suspicion != NULL)
-		warn(reader, "%s", suspicion);
+		conf_tell(reader->conf, LOG_ERR, "%s: %s", reader->origin, suspicion);
 	if (quote != '\0' && *reader->at == '\0') {
 		fail(reader, line, "unterminated quoted string");
 		return false;

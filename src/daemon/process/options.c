@@ -163,6 +163,7 @@ check_readable(struct conf *conf, const char *path)
 	struct conf *as_daemon = conf_new();
 	struct daemon_user user;
 
+	as_daemon->has_foreign_environment = true;
 	daemon_user_enter(
 		&user, persistence_is_kept(conf) ? conf->storage.path : NULL, NULL);
 	if (user.has_switched && user.is_current)
@@ -185,6 +186,9 @@ options_read(int argc, char *argv[], struct conf *conf)
 
 	if (result == OPTIONS_HELPED || result == OPTIONS_BAD)
 		return result;
+	conf->has_foreign_environment =
+		(result == OPTIONS_CHECK || result == OPTIONS_PRINTED) &&
+		!reload_is_checking();
 	conf_load(conf, wish.path);
 	apply(argc, argv, conf);
 	conf_load_accepted(conf);

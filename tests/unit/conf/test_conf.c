@@ -337,17 +337,17 @@ START_TEST(nothing_is_open_to_all_without_a_read_only_socket)
 }
 END_TEST
 
-#define DROPPED(by, rule, origin)                                             \
-	by ": warning: control.rules: `=` drops the rule `" rule "` (" origin \
+#define DROPPED(by, rule, origin)                                    \
+	by ": control.rules: `=` drops the rule `" rule "` (" origin \
 	   "); use `+=` to keep it, or remove it there"
-#define READ_DROPPED(by) DROPPED(by, "all read", "a:1")
+#define READ_DROPPED(by) DROPPED(by ": warning", "all read", "a:1")
 #define DENY_DROPPED(by) DROPPED(by, "all deny x/", "a:2")
 
 /* What follows a file with these two rules. */
 static const struct {
 	const char *file;
 	const char *option;
-	const char *warnings[3];
+	const char *messages[3];
 } later_rules[] = {
 	{"rules += { 'all deny y/' }", NULL, {NULL}},
 	{"rules += {}", "control.rules+=all deny y/", {NULL}},
@@ -361,10 +361,10 @@ static const struct {
 	{"", "control.rules=",
 		{READ_DROPPED("command line"), DENY_DROPPED("command line")}},
 	{"rules = 'all write'\nrules = 'all read'", NULL,
-		{DENY_DROPPED("b:1"), DROPPED("b:2", "all write", "b:1")}},
+		{DENY_DROPPED("b:1"), DROPPED("b:2: warning", "all write", "b:1")}},
 };
 
-START_TEST(a_dropped_rule_is_a_warning)
+START_TEST(a_dropped_grant_is_a_warning_and_a_denial_an_error)
 {
 	char text[128];
 
@@ -373,8 +373,13 @@ START_TEST(a_dropped_rule_is_a_warning)
 	conf_read(conf, "b", text);
 	if (later_rules[_i].option != NULL)
 		ck_assert(set(later_rules[_i].option));
-	ck_assert_int_eq(conf_check(conf), ERR_OK);
-	assert_message_list(later_rules[_i].warnings);
+
+	enum err err = conf_check(conf);
+
+	assert_message_list(later_rules[_i].messages);
+	ck_assert_int_eq(err, rules_contain(&conf->control.rules, "all deny x/")
+				      ? ERR_OK
+				      : ERR_INVALID);
 }
 END_TEST
 
@@ -421,8 +426,8 @@ main(void)
 	tcase_add_test(tcase, a_grant_for_an_unknown_name_does_not);
 	tcase_add_test(tcase, a_displaced_default_rule_is_a_warning);
 	tcase_add_test(tcase, nothing_is_open_to_all_without_a_read_only_socket);
-	tcase_add_loop_test(
-		tcase, a_dropped_rule_is_a_warning, 0, countof(later_rules));
+	tcase_add_loop_test(tcase, a_dropped_grant_is_a_warning_and_a_denial_an_error,
+		0, countof(later_rules));
 	tcase_add_test(tcase, an_audit_needs_its_level);
 	tcase_add_test(tcase, nothing_is_freed_safely);
 	return run_suite(suite);

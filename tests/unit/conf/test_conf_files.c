@@ -105,8 +105,8 @@ START_TEST(quotes_hold_escapes_and_variables)
 	ck_assert_str_eq(conf->storage.path, "AB\\\"a b");
 	ck_assert_str_eq(conf->control.path, "\\${#}");
 	ck_assert_str_eq(conf->settings.name, "xy");
-	assert_messages("F:4: warning: `${NO_SUCH}` is empty because the variable is "
-			"not set; set it, or write `${NO_SUCH:-default}`",
+	assert_messages("F:4: the variable `NO_SUCH` is not set; set it for rumord, "
+			"or write `${NO_SUCH:-default}`",
 		"F:4: node.zone: `?` may contain only letters, digits, `.`, `_` and "
 		"`-`");
 }

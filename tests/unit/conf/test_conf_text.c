@@ -60,6 +60,7 @@ static const char *const harmless[] = {
 	"# gr\xfc\xdf\n" NBSP "storage" NBSP "{ path" NBSP "=" NBSP "'/voilà'" NBSP "}",
 	"\n\ufeffstorage\u00a0{ path = /voilà \u200b}",
 	"\nstorage { path = '/a;“$B' path = \"${NO_SUCH:-}/voilà\" }",
+	"\nstorage { path = \"/a\\xc2\\xa0\" path = /voilà }",
 };
 
 START_TEST(encodings_and_spaces_do_not_matter)
@@ -71,33 +72,27 @@ START_TEST(encodings_and_spaces_do_not_matter)
 }
 END_TEST
 
-/* The text, the path that it sets, and the warning. */
-static const char *const suspicious[][3] = {
-	{"\nstorage { path = /s; }", "/s;", "F:2: warning: the `;`"},
-	{"storage { path = “/s” }", "“/s”", "F:1: warning: curly quotes"},
-	{"storage { path = \"${NO_SUCH}/s\" }", "/s",
-		"F:1: warning: `${NO_SUCH}` is empty"},
-	{"storage { path = $HOME/s }", "$HOME/s",
-		"F:1: warning: `$NAME` is not expanded"},
-	{"storage { path = '/s" NBSP "' }", "/s" NBSP,
-		"F:1: warning: this value contains a no-break"},
-};
-
-START_TEST(a_probable_mistake_is_a_warning)
+START_TEST(a_check_only_warns_of_an_unset_variable)
 {
-	load(suspicious[_i][0]);
+	conf->has_foreign_environment = true;
+	load("storage { path = \"${NO_SUCH}/s\" }");
 	ck_assert(!conf->has_error);
-	ck_assert_str_eq(conf->storage.path, suspicious[_i][1]);
-	expect_first(suspicious[_i][2]);
+	expect_first("F:1: warning: the variable `NO_SUCH` is not set");
 }
 END_TEST
 
 static const char *const wrong[][2] = {
-	{"node { name = a; }", "F:1: warning: the `;`"},
+	{"\nstorage { path = /s; }", "F:2: unexpected `;` in this value"},
+	{"history { exclude = “secret/” }", "F:1: curly quotes"},
+	{"storage { path = `pwd` }", "F:1: curly quotes"},
+	{"storage { path = $HOME/s }", "F:1: `$NAME` is not expanded"},
+	{"control { rules = 'all deny secret/" NBSP "' }",
+		"F:1: this value contains a no-break"},
+	{"control { rules = \"all read ${NO_SUCH}\" }",
+		"F:1: the variable `NO_SUCH` is not set"},
 	{"node { name = \"a\"; }", "F:1: unexpected `;`"},
 	{"node { }\n; a comment\n", "F:2: unexpected `;`"},
-	{"storage { path = “/a b” }", "F:1: warning: curly quotes"},
-	{"cluster { name = ${NO_SUCH} }", "F:1: warning: `${NO_SUCH}`"},
+	{"storage { path = “/a b” }", "F:1: curly quotes"},
 	{"storage { path = /a" NBSP "b }", "F:1: storage.path: there is a no-break"},
 	{"storage { path = /s" NBSP "}", "F:1: storage.path: there is a no-break"},
 	{"storage { path =" NBSP "/s }", "F:1: storage.path: there is a no-break"},
@@ -120,10 +115,11 @@ START_TEST(errors_name_their_cause)
 }
 END_TEST
 
-START_TEST(a_no_break_space_separates_the_items_of_a_quoted_list)
+START_TEST(a_no_break_space_separates_the_items_of_an_option)
 {
-	load("cluster { join = \"a," NBSP "b\" } control { rules = 'all" NBSP
-	     "read' }");
+	load("");
+	conf_set(conf, "cluster.join=a," NBSP "b");
+	conf_set(conf, "control.rules=all" NBSP "read");
 	ck_assert(!conf->has_error);
 	assert_join("a, b");
 }
@@ -157,7 +153,7 @@ END_TEST
 
 START_TEST(messages_are_limited_and_hide_no_error)
 {
-	static const char line[] = "storage { path = a; }\n";
+	static const char line[] = "security { legacy = false }\n";
 	size_t count = (size_t)2 * CONF_MESSAGE_COUNT_MAX;
 	size_t len = strlen(line);
 	char *text = mem_new(count * len + 2);
@@ -181,10 +177,9 @@ main(void)
 	tcase_add_checked_fixture(tcase, set_up, tear_down);
 	tcase_add_loop_test(
 		tcase, encodings_and_spaces_do_not_matter, 0, countof(harmless));
-	tcase_add_loop_test(
-		tcase, a_probable_mistake_is_a_warning, 0, countof(suspicious));
+	tcase_add_test(tcase, a_check_only_warns_of_an_unset_variable);
 	tcase_add_loop_test(tcase, errors_name_their_cause, 0, countof(wrong));
-	tcase_add_test(tcase, a_no_break_space_separates_the_items_of_a_quoted_list);
+	tcase_add_test(tcase, a_no_break_space_separates_the_items_of_an_option);
 	tcase_add_loop_test(
 		tcase, backslashes_and_slashes_are_kept, 0, countof(literal));
 	tcase_add_test(tcase, a_variable_can_have_a_long_default);
