@@ -5,7 +5,7 @@ dist_examples_SCRIPTS = examples/all-hosts.sh examples/check-rumor.sh \
 	examples/feature-flag.sh examples/follow.py examples/follow.sh \
 	examples/live-config.mjs examples/live_config.py \
 	examples/lock.py examples/nginx-upstream.sh \
-	examples/nightly-backup.sh examples/primary.sh \
+	examples/nightly-backup.sh \
 	examples/prometheus-targets.sh examples/reload-workers.sh \
 	examples/rolling-restart.sh
 dist_examples_DATA = examples/ansible.yml examples/cloud-config.yaml \
