@@ -10,6 +10,8 @@ Usage: lock.py KEY. No library is needed. A lock is a lease, and these rules kee
 3. Pass the fencing token to whatever you write to, and have that reject a lower one than it has
    seen. No check in this process can cover a pause that comes just after it.
 4. After a reload or restart of the daemon, resume the lock with its version, token and lease.
+5. Write keys with `rumor set`, or on a second connection: mark the request as "awaited", and close
+   that connection after a timeout. Otherwise a daemon that hangs runs it after the next holder's.
 """
 import json
 import os
