@@ -21,6 +21,7 @@ import {setImmediate as afterInput, setTimeout as sleep} from 'node:timers/promi
 import {isDeepStrictEqual} from 'node:util';
 
 const DEBOUNCE_COUNT_MAX = 10;
+const TIMER_MS_MAX = 2 ** 31 - 1; // setTimeout() takes a longer time for 1 ms
 
 export class LiveConfig extends Map {
 	#path = process.env.RUMOR_SOCKET || '/run/rumord/control.sock';
@@ -45,11 +46,12 @@ export class LiveConfig extends Map {
 		this.#run(prefix);
 	}
 
-	// Resolves once the keys have been loaded.
+	// Resolves once the keys have been loaded. A timeout above 24 days, such as Infinity, is none.
 	wait(seconds = 30) {
 		return new Promise((resolve, reject) => {
 			const fail = () => reject(new Error(this.#problem || 'rumord has not synced'));
-			const timer = setTimeout(fail, seconds * 1000);
+			const timeoutMs = seconds * 1000;
+			const timer = timeoutMs > TIMER_MS_MAX ? undefined : setTimeout(fail, timeoutMs);
 			this.#loaded.then(() => clearTimeout(timer)).then(resolve);
 		});
 	}

@@ -62,7 +62,8 @@ class LiveConfig(Mapping[str, Value]):
 
     def wait(self, seconds: float | None = None) -> None:
         """Blocks until the keys have been loaded."""
-        if not self._loaded.wait(seconds):
+        is_endless = seconds is None or seconds >= threading.TIMEOUT_MAX
+        if not self._loaded.wait(None if is_endless else seconds):
             raise TimeoutError(self._problem or "rumord has not synced")
 
     def __getitem__(self, key: str) -> Value:
