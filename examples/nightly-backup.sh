@@ -6,8 +6,7 @@
 #
 # The first host to acquire the lock runs the program. The others wait, and the next one takes
 # over if it fails. The program runs again only if its success could not be recorded: its host
-# crashed or lost the quorum first. Nights are told apart by their date in UTC, so choose a time
-# that is not close to midnight UTC.
+# crashed or lost the quorum first. Nights are told apart by their local date, as in cron.
 set -euo pipefail
 
 if [ $# -eq 0 ]; then
@@ -16,7 +15,7 @@ if [ $# -eq 0 ]; then
 fi
 if [ "$1" != --locked ]; then
 	# Use the date on which cron started the script, however long the lock takes.
-	today=$(date -u +%F)
+	today=$(date +%F)
 	exec rumor lock --wait 6h backup/lock -- "$0" --locked "$today" "$@"
 fi
 today=$2

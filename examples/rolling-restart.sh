@@ -102,7 +102,8 @@ if [ "${1:-}" = --limit ] && [ $# -gt 1 ]; then
 	limit=$2 limit_option=(--limit "$2")
 	shift 2
 fi
-[[ $# -eq 3 && -n $1 && $limit =~ ^[1-9][0-9]*$ && ${HEALTH_SECONDS:-60} =~ ^(0|[1-9][0-9]*)$ ]] ||
+[[ $# -eq 3 && -n $1 && -n $2 && -n $3 && $limit =~ ^[1-9][0-9]*$ &&
+	${HEALTH_SECONDS:-60} =~ ^(0|[1-9][0-9]*)$ ]] ||
 	die "usage: [HEALTH_SECONDS=N] ${0##*/} [--limit N] ROLLOUT RESTART HEALTH_CHECK" 2
 prefix=restart/$1 restart=$2 health=$3
 

@@ -40,8 +40,9 @@ main(int argc, char **argv)
 	struct rumor *rumor;
 	enum rumor_result result;
 
-	if (argc < 2) {
-		fprintf(stderr, "usage: setting KEY [VALUE]\n");
+	/* An empty value usually comes from a variable that is not set. */
+	if (argc < 2 || argc > 3 || (argc == 3 && argv[2][0] == '\0')) {
+		fprintf(stderr, "usage: setting KEY [NONEMPTY-VALUE]\n");
 		return RUMOR_INVALID;
 	}
 	result = rumor_open(NULL, 0, &rumor);
