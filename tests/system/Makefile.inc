@@ -44,6 +44,7 @@ SHORT_SYSTEM_TESTS = \
 	tests/system/release-backup.test \
 	tests/system/release-forgery.test \
 	tests/system/release-pipeline.test \
+	tests/system/release-rollback.test \
 	tests/system/reload.test \
 	tests/system/render.test \
 	tests/system/restored-events.test \
@@ -192,6 +193,7 @@ SANITIZED_SYSTEM_TESTS = \
 	tests/system/release-signers.test \
 	tests/system/release.test \
 	tests/system/release-pipeline.test \
+	tests/system/release-rollback.test \
 	tests/system/release-trees.test \
 	tests/system/release-warnings.test \
 	tests/system/reload.test \

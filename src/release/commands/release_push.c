@@ -116,18 +116,69 @@ match_files(const struct pusher *pusher, const struct sha256 *digest,
 	return result;
 }
 
-static void
-warn_of_fate(const char *hash, const char *fate)
+/* Returns RUMOR_NEGATIVE unless a previous release was rolled back. Going back to one
+ * that was rolled back itself marks none, so then the times of the bundles show it. */
+static enum rumor_result
+find_rollback(const struct repository *repository, const struct control_value *history,
+	size_t index)
 {
-	report_note("warning: these are the files of " SHA256_SHORT ", which was %s",
-		hash, fate);
+	if (history->previous[index].is_rolled_back)
+		return RUMOR_OK;
+	if (index > 0)
+		return RUMOR_NEGATIVE;
+
+	struct bundle to = {};
+	struct bundle from = {};
+	enum rumor_result result =
+		repository_find_bundle(repository, &history->stable, &to);
+
+	if (result == RUMOR_OK)
+		result = repository_find_bundle(
+			repository, &history->previous[0].digest, &from);
+	if (result == RUMOR_OK && strcmp(to.time, from.time) >= 0)
+		result = RUMOR_NEGATIVE;
+	bundle_fini(&to);
+	bundle_fini(&from);
+	return result;
 }
 
-/* A scheduled job would otherwise undo a rollback without a word. */
+/* A scheduled job would otherwise undo a rollback. This goes by the control value and
+ * the bundles, as a rollback does, so the advice works whenever the push is refused. */
+static enum rumor_result
+check_rollbacks(const struct pusher *pusher, const struct bundle *bundle)
+{
+	const struct repository *repository = &pusher->repository;
+	const struct control_value history = control_value_history(&pusher->control);
+
+	/* A recovery that finds no stable release marks all the others. */
+	if (!sha256_is_set(&history.stable))
+		return RUMOR_OK;
+
+	enum rumor_result result = match_files(pusher, &history.stable, bundle);
+
+	/* Of several releases with these files, the latest decides. */
+	for (size_t i = 0; i < history.previous_count && result == RUMOR_NEGATIVE;
+		i++) {
+		const struct sha256 *digest = &history.previous[i].digest;
+
+		result = match_files(pusher, digest, bundle);
+		if (result != RUMOR_OK)
+			continue;
+		result = find_rollback(repository, &history, i);
+		if (result == RUMOR_OK)
+			return report(RUMOR_CONFLICT,
+				"these are the files of " SHA256_SHORT ", which was "
+				"rolled back; push other files, or restore it with "
+				"rumor release rollback %s " SHA256_SHORT,
+				digest->hex, repository->name, digest->hex);
+		break;
+	}
+	return result == RUMOR_NEGATIVE ? RUMOR_OK : result;
+}
+
 static enum rumor_result
 warn_if_withdrawn(const struct pusher *pusher, const struct bundle *bundle)
 {
-	const struct control_value *control = &pusher->control;
 	struct sha256 files = bundle_hash_files(bundle);
 	json_auto_t *records = json_array();
 	enum rumor_result result = withdrawals_list(&pusher->repository, records);
@@ -141,19 +192,10 @@ warn_if_withdrawn(const struct pusher *pusher, const struct bundle *bundle)
 	if (record != NULL && strcmp(field_text(record, "state"), "replaced") != 0) {
 		char *fate = withdrawal_describe(record);
 
-		warn_of_fate(field_text(record, "hash"), fate);
+		report_note("warning: these are the files of " SHA256_SHORT
+			    ", which was %s",
+			field_text(record, "hash"), fate);
 		free(fate);
-		return RUMOR_OK;
-	}
-	/* The record may be gone, or may never have been written. */
-	for (size_t i = 0; i < control->previous_count; i++) {
-		if (!control->previous[i].is_rolled_back)
-			continue;
-		result = match_files(pusher, &control->previous[i].digest, bundle);
-		if (result == RUMOR_OK)
-			warn_of_fate(control->previous[i].digest.hex, "rolled back");
-		if (result != RUMOR_NEGATIVE)
-			return result;
 	}
 	return RUMOR_OK;
 }
@@ -244,6 +286,8 @@ run_push(struct invocation *invocation)
 	if (result == RUMOR_OK)
 		result = make_bundle(&pusher, &bundle, &text);
 	if (result == RUMOR_OK)
+		result = check_rollbacks(&pusher, &bundle);
+	if (result == RUMOR_OK)
 		result = push_bundle(&pusher, &bundle, text);
 	free(text);
 	bundle_fini(&bundle);
@@ -285,18 +329,21 @@ static enum rumor_result
 roll_back(struct pusher *pusher)
 {
 	const struct invocation *invocation = pusher->repository.invocation;
-	const struct control_value *control = &pusher->control;
+	struct control_value *control = &pusher->control;
 	struct sha256 target = {0};
 	struct bundle bundle;
 	const char *error;
 
-	if (invocation->operand_count == 1 && sha256_is_set(&control->candidate))
+	if (invocation->operand_count == 1 && sha256_is_set(&control->candidate)) {
+		control_value_roll_back_candidate(control, &control->stable);
 		return rollout_abort(pusher);
+	}
 
 	enum rumor_result result = choose_target(pusher, &target);
 
 	if (result != RUMOR_OK)
 		return result;
+	control_value_roll_back_candidate(control, &target);
 	if (sha256_equal(&target, &control->stable))
 		return rollout_confirm(pusher);
 	if (sha256_equal(&target, &control->candidate) &&
@@ -420,7 +467,7 @@ const struct command command_release_rollback = {
 		"rollout "
 		"that is in progress. All hosts change at once unless --batch or "
 		"--canary is "
-		"given.",
+		"given. A push of the files that were rolled back is then refused.",
 	.options = rollback_options,
 	.timeout_ms = BATCH_TIMEOUT_MS,
 	.run = run_rollback,

@@ -332,6 +332,34 @@ control_value_drop_candidate(struct control_value *value)
 	value->has_pusher_key = false;
 }
 
+/* A full history forgets its oldest release. */
+static void
+add_previous(struct control_value *value, struct sha256 digest, bool is_rolled_back)
+{
+	if (value->previous_count < PREVIOUS_COUNT_MAX)
+		value->previous_count++;
+	memmove(&value->previous[1], &value->previous[0],
+		(value->previous_count - 1) * sizeof(value->previous[0]));
+	value->previous[0].digest = digest;
+	value->previous[0].is_rolled_back = is_rolled_back;
+}
+
+void
+control_value_roll_back_candidate(
+	struct control_value *value, const struct sha256 *target)
+{
+	const size_t last = PREVIOUS_COUNT_MAX - 1;
+
+	if (!sha256_is_set(&value->stable) || !sha256_is_set(&value->candidate) ||
+		sha256_equal(&value->candidate, target) ||
+		control_value_has_promoted(value, &value->candidate))
+		return;
+	/* The history must not forget the target. */
+	if (find_previous(value, target) == last && last < value->previous_count)
+		value->previous[last - 1] = value->previous[last];
+	add_previous(value, value->candidate, true);
+}
+
 void
 control_value_promote(struct control_value *value, struct sha256 digest)
 {
@@ -349,15 +377,21 @@ control_value_promote(struct control_value *value, struct sha256 digest)
 		memmove(&value->previous[index], &value->previous[index + 1],
 			(--value->previous_count - index) * sizeof(value->previous[0]));
 	}
-	if (sha256_is_set(&value->stable)) {
-		if (value->previous_count < PREVIOUS_COUNT_MAX)
-			value->previous_count++;
-		memmove(&value->previous[1], &value->previous[0],
-			(value->previous_count - 1) * sizeof(value->previous[0]));
-		value->previous[0].digest = value->stable;
-		value->previous[0].is_rolled_back = is_rollback;
-	}
+	if (sha256_is_set(&value->stable))
+		add_previous(value, value->stable, is_rollback);
 	value->stable = digest;
+}
+
+struct control_value
+control_value_history(const struct control_value *value)
+{
+	struct control_value history = {
+		.stable = value->stable, .previous_count = value->previous_count};
+
+	memcpy(history.previous, value->previous, sizeof(history.previous));
+	if (find_previous(value, &value->candidate) < value->previous_count)
+		control_value_promote(&history, value->candidate);
+	return history;
 }
 
 bool

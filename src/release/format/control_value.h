@@ -81,6 +81,10 @@ bool control_value_is_rolled_back(
 /* Returns the release that a plain rollback restores, or NULL. */
 const struct sha256 *control_value_predecessor(const struct control_value *value);
 
+/* Returns only the stable and the previous releases, as they will be at the end of any
+ * staged rollback. The result needs no control_value_fini(). */
+struct control_value control_value_history(const struct control_value *value);
+
 /* Counts the releases that a name selects: "stable", "candidate", or at least four
  * digits of a hash. If there is exactly one, stores it. */
 size_t control_value_select(
@@ -90,6 +94,11 @@ size_t control_value_select(
 
 void control_value_admit(struct control_value *value, const char *node);
 void control_value_drop_candidate(struct control_value *value);
+
+/* Adds a new candidate to the previous releases, as rolled back in favour of `target`.
+ */
+void control_value_roll_back_candidate(
+	struct control_value *value, const struct sha256 *target);
 
 /* Makes a release the stable one, and ends any rollout. If it is a previous one, those
  * after it are marked as rolled back. */
