@@ -115,21 +115,39 @@ is_excluded(const struct scan *scan, const char *path, bool is_directory)
 	return false;
 }
 
-/* The shell completes a path from the working directory, and not from the top. */
-static void
-warn_if_meant_excluded(const struct scan *scan, const char *path, bool is_directory)
+static bool
+is_root(const struct scan *scan, const char *path, size_t len)
 {
-	const char *root = scan->root + (strncmp(scan->root, "./", 2) == 0 ? 2 : 0);
-	char *typed = mem_format(
-		"%s%s%s", root, file_name_is_directory(scan->root) ? "" : "/", path);
+	char *copy = mem_format("%.*s", (int)len, path);
+	struct stat status;
+	bool is_same = stat(copy, &status) == 0 &&
+		       status.st_dev == scan->root_status.st_dev &&
+		       status.st_ino == scan->root_status.st_ino;
 
-	if (strcmp(root, ".") != 0 &&
-		is_excluded(scan, typed + (typed[0] == '/'), is_directory))
-		report_note(
-			"warning: %s is included, because patterns are relative to %s; "
-			"use --exclude /%s",
-			typed, scan->root, path);
-	free(typed);
+	free(copy);
+	return is_same;
+}
+
+/* The shell completes a path from the working directory, and not from the top. Such a
+ * pattern would publish what it was meant to leave out. */
+static enum rumor_result
+check_patterns(const struct scan *scan, const char *path, bool is_directory)
+{
+	for (size_t i = 0; i < json_array_size(scan->excluded); i++) {
+		const char *pattern =
+			json_string_value(json_array_get(scan->excluded, i));
+
+		for (const char *rest = pattern; (rest = strchr(rest, '/')) != nullptr;
+			rest++)
+			if (matches(rest, path, is_directory) &&
+				is_root(scan, pattern, (size_t)(rest - pattern)))
+				return report(RUMOR_INVALID,
+					"--exclude %s would not omit %s, because "
+					"patterns are "
+					"relative to %s; use --exclude %s",
+					pattern, path, scan->root, rest);
+	}
+	return RUMOR_OK;
 }
 
 /* A bundle has only permission bits. What a file shares with the top directory comes
@@ -173,7 +191,8 @@ add_entry(struct scan *scan, const char *path)
 		return RUMOR_OK;
 	if (error != NULL)
 		return refuse(scan, path, error);
-	warn_if_meant_excluded(scan, path, S_ISDIR(status.st_mode));
+	if (check_patterns(scan, path, S_ISDIR(status.st_mode)) != RUMOR_OK)
+		return RUMOR_INVALID;
 	warn_of_lost_access(scan, path, &status);
 	if (S_ISDIR(status.st_mode)) {
 		json_array_append_new(scan->directories, json_sprintf("%s/", path));
