@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 
 #include "base/bytes.h"
+#include "cli/apply/ledger.h"
 #include "cli/io/file_access.h"
 #include "release/follow/displaced.h"
 #include "release/format/control_value.h"
@@ -75,6 +76,66 @@ check_links(const struct unpacker *unpacker, const struct bundle *bundle,
 	return true;
 }
 
+/* Returns the length of the name of a directory that hides a file from others in the
+ * release, if nothing would hide it on this host; otherwise 0. */
+static int
+find_open_directory(
+	const struct unpacker *unpacker, const struct bundle *bundle, const char *path)
+{
+	char name[BUNDLE_PATH_LEN_MAX + 1];
+	int found = 0;
+
+	for (const char *at = path; (at = strchr(at, '/')) != nullptr; at++) {
+		int len = snprintf(
+			name, sizeof(name), "%.*s", (int)(at + 1 - path), path);
+		mode_t limit = directory_limit(unpacker, bundle, name);
+		bool is_private = limit != 0 && (limit & S_IXOTH) == 0;
+		struct stat status;
+		bool is_hosts = !ledger_owns(applier_ledger(unpacker->applier), name) &&
+				fstatat(applier_directory(unpacker->applier), name,
+					&status, 0) == 0;
+
+		if (is_hosts ? (status.st_mode & S_IXOTH) == 0 : is_private)
+			return 0;
+		if (is_private)
+			found = len;
+	}
+	return found;
+}
+
+/* The host's own directories keep their modes. */
+static bool
+check_directories(const struct unpacker *unpacker, const struct bundle *bundle,
+	struct failure *failure)
+{
+	const char *top = unpacker->invocation->operands[1];
+	struct stat status;
+
+	/* --mode says who may read, and an abort must work in any case. */
+	if (applier_chosen_mode(unpacker->applier) >= 0 ||
+		sha256_equal(&bundle->digest, &unpacker->state->fallback) ||
+		(file_access_umask() & S_IROTH) != 0 ||
+		(stat(top, &status) == 0 && (status.st_mode & S_IXOTH) == 0))
+		return true;
+	for (size_t i = 0; i < bundle->file_count; i++) {
+		const struct bundle_file *file = &bundle->files[i];
+		int len = !file->is_link && (file->mode & S_IROTH) != 0
+				  ? find_open_directory(unpacker, bundle, file->path)
+				  : 0;
+
+		if (len == 0)
+			continue;
+		failure_report(failure, EPERM,
+			"cannot write %s/%s: its directory is private in the release, "
+			"but "
+			"open to all on this host; run chmod o= %s/%.*s, or change the "
+			"modes in the source",
+			top, file->path, top, len, file->path);
+		return false;
+	}
+	return true;
+}
+
 static void
 set_files(const struct unpacker *unpacker, const struct bundle *bundle)
 {
@@ -101,7 +162,8 @@ replace_files(struct unpacker *unpacker, const struct bundle *bundle,
 {
 	struct applier *applier = unpacker->applier;
 
-	if (!check_links(unpacker, bundle, displaced, failure))
+	if (!check_links(unpacker, bundle, displaced, failure) ||
+		!check_directories(unpacker, bundle, failure))
 		return APPLIER_FAILED;
 	if (!displaced_save(displaced, bundle)) {
 		failure_report(failure, errno,
