@@ -108,7 +108,7 @@ has_syntax_error(char *command)
 	       WEXITSTATUS(status) != 0;
 }
 
-/* Returns a warning if a value has the syntax of another kind of file, or NULL. */
+/* Returns the error if a value has the syntax of another kind of file, or NULL. */
 static const char *
 find_foreign_syntax(struct setting setting)
 {
@@ -137,7 +137,7 @@ find_foreign_syntax(struct setting setting)
 static void
 check_characters(const struct settings *settings, struct setting setting)
 {
-	const char *suspicion = find_foreign_syntax(setting);
+	const char *suspicion = NULL;
 
 	for (const char *at = setting.value; *at != '\0'; at += text_char_len(at)) {
 		size_t space_len = text_space_len(at);
@@ -149,22 +149,29 @@ check_characters(const struct settings *settings, struct setting setting)
 			refuse(settings, "a comment needs its own line");
 		if (space_len > 0 && (unsigned char)*at >= 0x80)
 			suspicion = "this value contains a no-break space or an "
-				    "invisible character";
+				    "invisible character; retype it";
 		if (text_curly_quote_len(at) > 0)
 			suspicion = "curly quotes are part of this value; use straight "
 				    "quotes (\")";
 	}
-	if (suspicion != NULL)
+	/* The shell rejects a wrong command, but a follower creates any directory. */
+	if (suspicion != NULL && is_command(setting.name))
 		fprintf(stderr, "%s:%u: warning: %s\n", settings->path, settings->line,
 			suspicion);
+	else if (suspicion != NULL && setting.quote == '\0')
+		refuse(settings, "%s", suspicion);
 }
 
 static void
 check_value(const struct settings *settings, struct setting setting)
 {
+	const char *error = find_foreign_syntax(setting);
+
 	if (setting.value[0] == '\0')
 		refuse(settings, "%s has no value", setting.name);
 	check_characters(settings, setting);
+	if (error != NULL)
+		refuse(settings, "%s", error);
 	if (is_command(setting.name) && has_syntax_error(setting.value))
 		refuse(settings, "%s is not a valid shell command", setting.name);
 	if (is_flag(setting.name) && strcmp(setting.value, "yes") != 0 &&
