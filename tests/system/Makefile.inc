@@ -74,6 +74,7 @@ HEAVY_SYSTEM_TESTS = \
 	tests/system/recreated.test \
 	tests/system/release-trees.test \
 	tests/system/release-warnings.test \
+	tests/system/reload-workers.test \
 	tests/system/stuck-log.test \
 	tests/system/told.test \
 	tests/system/tour.test \
