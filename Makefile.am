@@ -54,8 +54,8 @@ include examples/Makefile.inc
 include tests/Makefile.inc
 include bench/Makefile.inc
 
-install-data-hook: install-call-pages install-documents
-uninstall-hook: uninstall-call-pages uninstall-documents
+install-data-hook: install-call-pages install-documents install-example-links
+uninstall-hook: uninstall-call-pages uninstall-documents uninstall-example-links
 
 # Files with install paths in them are made at make time, so that every path
 # variable is fully expanded.

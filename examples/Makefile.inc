@@ -6,10 +6,24 @@ dist_examples_SCRIPTS = examples/all-hosts.sh examples/check-rumor.sh \
 	examples/live-config.mjs examples/live_config.py \
 	examples/lock.py examples/nginx-upstream.sh \
 	examples/nightly-backup.sh \
-	examples/prometheus-targets.sh examples/reload-workers.sh \
 	examples/rolling-restart.sh
 dist_examples_DATA = examples/ansible.yml examples/cloud-config.yaml \
 	examples/knot.conf
+
+# Units run these, and minimal images omit documentation. The examples have a link to each.
+dist_pkglibexec_SCRIPTS = examples/prometheus-targets.sh examples/reload-workers.sh
+
+# The links are relative, so that the archive can be unpacked anywhere. BusyBox has no ln -r.
+install-example-links:
+	$(MKDIR_P) "$(DESTDIR)$(examplesdir)"
+	common='$(examplesdir)' target='$(pkglibexecdir)' up=; \
+	while [ "$${target#"$$common"/}" = "$$target" ]; do common=$${common%/*} up=../$$up; done; \
+	for script in $(dist_pkglibexec_SCRIPTS); do \
+		ln -sf "$$up$${target#"$$common"/}/$${script##*/}" "$(DESTDIR)$(docdir)/$$script" || exit 1; \
+	done
+uninstall-example-links:
+	for script in $(dist_pkglibexec_SCRIPTS); do rm -f "$(DESTDIR)$(docdir)/$$script"; done
+.PHONY: install-example-links uninstall-example-links
 
 examplescdir = $(examplesdir)/c
 dist_examplesc_DATA = examples/c/counter.c examples/c/follow.c \

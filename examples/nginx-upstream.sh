@@ -125,6 +125,10 @@ drop_rejected()
 # A new load balancer gets its files before nginx starts.
 reload()
 {
+	if systemctl --quiet is-active nginx 2>/dev/null; then
+		PATH=$PATH:/usr/local/libexec/rumord:/usr/libexec/rumord reload-workers.sh nginx
+		return
+	fi
 	complaint=$(nginx -s reload 2>&1) && return
 	[[ $complaint =~ \.pid\"\ failed\ \(2:|invalid\ PID\ number|kill\(.*\)\ failed\ \(3: ]] ||
 		{ warn "$complaint" && exit 1; }

@@ -16,9 +16,9 @@ sysusers += systemd/sysusers.d/rumor-consul.conf
 endif
 expanded = systemd/rumord-synced.service systemd/rumor-release@.service $(dns_units) \
 	systemd/rumor-consul.service systemd/rumor-web.service systemd/sysusers.d/rumord.conf \
-	systemd/sysusers.d/rumor-consul.conf systemd/sysusers.d/rumor-web.conf
-EXTRA_DIST += systemd/rumord.service.in systemd/sandbox \
-	systemd/nginx.conf.example $(expanded:=.in)
+	systemd/sysusers.d/rumor-consul.conf systemd/sysusers.d/rumor-web.conf \
+	systemd/nginx.conf.example
+EXTRA_DIST += systemd/rumord.service.in systemd/sandbox $(expanded:=.in)
 CLEANFILES += $(units) $(expanded)
 
 if INSTALL_UNITS

@@ -11,6 +11,7 @@ set_path()
 	mkdir "$work/bin"
 	ln -s "$(realpath "$RUMOR")" "$work/bin/rumor"
 	ln -s /bin/true "$work/bin/nginx"
+	install /dev/stdin "$work/bin/systemctl" <<<$'#!/bin/sh\nexit 3'
 	PATH=$work/bin:$(realpath "$top/examples"):$(realpath "$build/examples/c"):$PATH
 }
 

@@ -493,7 +493,7 @@ const struct command command_release_follow = {
 	.name = "release follow",
 	.operands = "RELEASE DIRECTORY [-- PROGRAM...]",
 	.summary = "keep a directory at this host's release",
-	.examples = "rumor release follow site /etc/site -- systemctl reload nginx",
+	.examples = "rumor release follow site /etc/site -- systemctl reload site",
 	.text = "Installs each release for this host as a whole, runs --check, then "
 		"PROGRAM "
 		"to reload the service, then --health, and reports the outcome to the "
