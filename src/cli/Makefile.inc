@@ -77,6 +77,7 @@ libcli_la_SOURCES = \
 	%D%/io/input.c %D%/io/input.h \
 	%D%/io/output.c %D%/io/output.h \
 	%D%/io/state_file.c %D%/io/state_file.h \
+	%D%/load/backup.c %D%/load/backup.h \
 	%D%/load/document.c %D%/load/document.h \
 	%D%/load/dump.h \
 	%D%/load/draft.c %D%/load/draft.h \

@@ -25,6 +25,7 @@ SHORT_SYSTEM_TESTS = \
 	tests/system/decommission.test \
 	tests/system/diff.test \
 	tests/system/dump-load.test \
+	tests/system/dump-replace.test \
 	tests/system/durable.test \
 	tests/system/edit.test \
 	tests/system/edited-files.test \

@@ -15,6 +15,7 @@
 #include "cli/args/report.h"
 #include "cli/commands/wait.h"
 #include "cli/io/output.h"
+#include "cli/load/backup.h"
 #include "cli/load/document.h"
 #include "cli/load/env_dialects.h"
 #include "cli/load/load_parser.h"
@@ -29,10 +30,9 @@
 #define REFUSAL_COUNT_MAX 20
 
 struct dump {
-	const char *path; /* NULL for standard output */
+	struct backup backup; /* its path is NULL for standard output */
 	enum load_format format;
-	json_t *status;      /* of the node */
-	bool has_shared_key; /* one that is not a fact */
+	json_t *status; /* of the node */
 	bool has_ephemeral_key;
 	uint64_t count;
 	uint64_t total; /* 0 if unknown */
@@ -40,6 +40,7 @@ struct dump {
 	/* For FORMAT_JSON and FORMAT_ENV. */
 	struct document *document;
 	char *prefix;
+	bool has_shared_key; /* one that is not a fact */
 	uint64_t refused_count;
 };
 
@@ -55,7 +56,7 @@ await_node(struct invocation *invocation, struct dump *dump)
 	result = wait_for_sync(invocation);
 	if (result != RUMOR_OK)
 		return report(result, "%s was not written",
-			dump->path != NULL ? dump->path : "the dump");
+			dump->backup.path != NULL ? dump->backup.path : "the dump");
 	json_decref(dump->status);
 	dump->status = NULL;
 	return daemon_ask(invocation, "cluster.status", NULL, &dump->status);
@@ -93,14 +94,9 @@ cluster_time(const struct dump *dump, uint64_t wall_ms)
 	return json_string(timestamp_format(wall_ms + (uint64_t)error_ms, text));
 }
 
-static enum rumor_result
-write_header(struct invocation *invocation, const char *prefix, struct dump *dump)
+static void
+write_header(const char *prefix, struct dump *dump)
 {
-	enum rumor_result result = await_node(invocation, dump);
-
-	if (result != RUMOR_OK)
-		return result;
-
 	const json_t *node = json_object_get(dump->status, "node");
 	const char *id = state_id_of(dump->status);
 	bool is_whole = prefix[0] == '\0';
@@ -112,7 +108,6 @@ write_header(struct invocation *invocation, const char *prefix, struct dump *dum
 		"prefix", is_whole ? NULL : prefix, "count",
 		is_whole ? json_integer((json_int_t)dump->total) : NULL, "state_id",
 		id[0] != '\0' ? id : NULL));
-	return RUMOR_OK;
 }
 
 static bool
@@ -138,38 +133,9 @@ write_item(void *context, const json_t *item)
 		json_object_set_new(line, "expires", cluster_time(dump, expires_ms));
 	output_json_new(line);
 	dump->count++;
-	dump->has_shared_key |= field_text(item, "key")[0] != '@';
+	backup_compare(&dump->backup, item);
 	report_progress("dumped", dump->count, dump->count, dump->total);
 	return !output_failed();
-}
-
-static void
-note_shared_key(void *context, const struct load_item *item)
-{
-	bool *has_key = context;
-
-	*has_key |= item->key.len > 0 && item->key.data[0] != '@';
-}
-
-/* Whether the file is a dump with shared keys that this node may never have had. */
-static bool
-has_unknown_keys(const struct dump *dump)
-{
-	FILE *file = fopen(dump->path, "re");
-
-	if (file == NULL)
-		return false;
-
-	bool has_key = false;
-	struct load_parser *parser = load_parser_new(file, note_shared_key, &has_key);
-
-	/* A damaged dump may still be the only backup. */
-	load_parser_run(parser, FORMAT_DUMP);
-	has_key &= parser->has_header &&
-		   !rumor_state_succeeds(dump->status, parser->state_id);
-	load_parser_free(parser);
-	fclose(file);
-	return has_key;
 }
 
 static enum rumor_result
@@ -192,13 +158,13 @@ write_dump(struct invocation *invocation, struct dump *dump)
 {
 	const char *prefix =
 		invocation->operand_count > 0 ? invocation->operands[0] : "";
-	enum rumor_result result = write_header(invocation, prefix, dump);
 
-	if (result != RUMOR_OK)
-		return result;
+	write_header(prefix, dump);
 	json_object_set_new(invocation->params, "all", json_true());
-	result = rumor_list_objects(
+
+	enum rumor_result result = rumor_list_objects(
 		invocation->rumor, invocation->params, write_item, dump);
+
 	report_progress_end();
 	if (result != RUMOR_OK)
 		return report_failure(invocation, result, NULL);
@@ -209,12 +175,6 @@ write_dump(struct invocation *invocation, struct dump *dump)
 		json_pack("{ss sI}", "dump", "end", "count", (json_int_t)dump->count));
 	if (dump->count == 0 && prefix[0] != '\0')
 		return report_empty(invocation, dump, prefix);
-	if (dump->path != NULL && !dump->has_shared_key && has_unknown_keys(dump)) {
-		return report(RUMOR_CONFLICT,
-			"%s was not replaced: it contains keys, but this node's state "
-			"is new and empty; load or remove the file first",
-			dump->path);
-	}
 	return RUMOR_OK;
 }
 
@@ -264,6 +224,7 @@ add_item(void *context, const json_t *item)
 	else if (dump->format == FORMAT_ENV)
 		warn_unless_portable(key, bytes_of(value, len));
 	free(value);
+	backup_compare(&dump->backup, item);
 	dump->count++;
 	dump->has_shared_key |= key[0] != '@';
 	return true;
@@ -272,14 +233,11 @@ add_item(void *context, const json_t *item)
 static enum rumor_result
 write_document(struct invocation *invocation, struct dump *dump)
 {
-	enum rumor_result result = await_node(invocation, dump);
 	struct bytes text = {0};
-
-	if (result != RUMOR_OK)
-		return result;
-	result = daemon_list(invocation->rumor,
+	enum rumor_result result = daemon_list(invocation->rumor,
 		json_pack("{ss sb}", "prefix", dump->prefix, "all", true), add_item,
 		dump);
+
 	if (result != RUMOR_OK)
 		return report_failure(invocation, result, NULL);
 	result = check_state(invocation, dump);
@@ -313,7 +271,7 @@ run(struct invocation *invocation)
 	const char *format = invocation_option(invocation, "format");
 	bool has_only_strings = invocation_has(invocation, "strings");
 	struct dump dump = {
-		.path = path != NULL && strcmp(path, "-") != 0 ? path : NULL,
+		.backup.path = path != NULL && strcmp(path, "-") != 0 ? path : NULL,
 		.format = format != NULL ? load_format_find(format) : FORMAT_DUMP,
 	};
 
@@ -324,18 +282,26 @@ run(struct invocation *invocation)
 		return report_usage(invocation, "--strings requires --format json");
 
 	enum rumor_result result =
-		dump.path != NULL ? output_to_file(dump.path) : RUMOR_OK;
+		dump.backup.path != NULL ? output_to_file(path) : RUMOR_OK;
 
+	dump.prefix = prefix_close(field_text(invocation->params, "prefix"));
+	if (result == RUMOR_OK)
+		result = await_node(invocation, &dump);
+	if (result == RUMOR_OK)
+		result = backup_read(
+			&dump.backup, dump.format, dump.prefix, dump.status);
 	if (result == RUMOR_OK && dump.format == FORMAT_DUMP) {
 		result = write_dump(invocation, &dump);
 	} else if (result == RUMOR_OK) {
-		dump.prefix = prefix_close(field_text(invocation->params, "prefix"));
 		dump.document = document_new(dump.format, has_only_strings);
 		result = write_document(invocation, &dump);
 	}
+	if (result == RUMOR_OK)
+		result = backup_check(&dump.backup, invocation, dump.status);
 	if (result == RUMOR_OK && daemon_may_be_cut_off(dump.status))
 		report_note("warning: this node may be cut off "
 			    "(see rumor status), so the dump may be outdated");
+	backup_fini(&dump.backup);
 	document_free(dump.document);
 	free(dump.prefix);
 	json_decref(dump.status);

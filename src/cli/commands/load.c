@@ -54,7 +54,7 @@ is_other(const struct load *load, const json_t *item)
 
 	return !field_is_true(item, "ephemeral") &&
 	       !event_key_is_generated(key, field_string(item, "expires") != NULL) &&
-	       !load_entries_has(&load->input.entries, bytes_of_string(key));
+	       load_entries_find(&load->input.entries, bytes_of_string(key)) == nullptr;
 }
 
 /* Whether some key can have both prefixes. */

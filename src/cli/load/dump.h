@@ -15,8 +15,7 @@
  * with a prefix are dumped, the line has `prefix` instead. Items are those of kv.list,
  * without `ttl_ms`, which would be wrong by the time they are loaded.
  *
- * The first line has `state_id`, by which `dump -o` recognizes a file from before the
- * node lost its state. Up to 0.7, it has "incomplete":true if the node was not
- * initialized.
+ * The first line has `state_id`, for backup.h. Up to 0.7, it has "incomplete":true if
+ * the node was not initialized.
  */
 #define DUMP_FORMAT 1

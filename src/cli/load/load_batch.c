@@ -126,20 +126,6 @@ take_failure(
 		batch->pass->invocation, response->result, task->entry->key);
 }
 
-/* Also notes the size of what is there. */
-static bool
-has_same_value(struct entry *entry, const json_t *there)
-{
-	void *value = NULL;
-	size_t value_len = 0;
-	bool is_same = item_value(there, &value, &value_len) &&
-		       bytes_equal(bytes_of(value, value_len), entry->item.value);
-
-	entry->replaced_size = (uint32_t)(entry->item.key.len + value_len);
-	free(value);
-	return is_same;
-}
-
 /* A key that was written with the same TTL is the same, so that a load can be repeated.
  * Overwriting renews it instead. */
 static bool
@@ -174,7 +160,7 @@ take_read(const struct load_pass *pass, struct task *task, const json_t *there)
 	/* Versions are hexadecimal digits of one length. */
 	entry->is_newer_here =
 		version[0] != '\0' && strcmp(field_text(there, "version"), version) > 0;
-	if (there != NULL && has_same_value(entry, there) &&
+	if (there != NULL && entry_has_value(entry, there) &&
 		has_same_expiry(pass, entry, there))
 		finish(task, FATE_SAME);
 	else if (load_rules_is_foreign(pass->rules, entry->item.key))

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "cli/run/daemon.h"
 
 static struct entry *
 entry_of(const struct tree_node *node)
@@ -64,7 +65,7 @@ load_entries_add(struct load_entries *entries, const struct load_item *item,
 	struct bytes full_key)
 {
 	bool is_alias = !bytes_equal(item->key, full_key);
-	struct entry *old = entry_of(tree_find(&entries->tree, full_key));
+	struct entry *old = load_entries_find(entries, full_key);
 	struct entry *entry =
 		mem_new(sizeof(*entry) + item->key.len + item->value.len +
 			item->version.len + (is_alias ? full_key.len : 0) + 4);
@@ -89,10 +90,23 @@ load_entries_add(struct load_entries *entries, const struct load_item *item,
 	return entry;
 }
 
-bool
-load_entries_has(const struct load_entries *entries, struct bytes full_key)
+struct entry *
+load_entries_find(const struct load_entries *entries, struct bytes full_key)
 {
-	return tree_find(&entries->tree, full_key) != NULL;
+	return entry_of(tree_find(&entries->tree, full_key));
+}
+
+bool
+entry_has_value(struct entry *entry, const json_t *there)
+{
+	void *value = NULL;
+	size_t value_len = 0;
+	bool is_same = item_value(there, &value, &value_len) &&
+		       bytes_equal(bytes_of(value, value_len), entry->item.value);
+
+	entry->replaced_size = (uint32_t)(entry->item.key.len + value_len);
+	free(value);
+	return is_same;
 }
 
 bool

@@ -57,7 +57,10 @@ void load_entries_fini(struct load_entries *entries);
 struct entry *load_entries_add(struct load_entries *entries,
 	const struct load_item *item, struct bytes full_key);
 
-bool load_entries_has(const struct load_entries *entries, struct bytes full_key);
+struct entry *load_entries_find(
+	const struct load_entries *entries, struct bytes full_key);
 
+/* Whether an item of the daemon has the entry's value. Sets `replaced_size`. */
+bool entry_has_value(struct entry *entry, const json_t *there);
 bool entry_has_expired(const struct entry *entry, uint64_t now_ms);
 void entry_refuse(struct entry *entry, const char *reason);
