@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Compares what real programs read from `rumor dump --format env` with the stored values.
+"""Compares what real programs read from `rumor dump --format env` or `sh` with the values.
 
 Arguments: the path of rumor, a seed, the number of values, and the names of the readers.
 Prints each difference. Runs in a directory for its files.
@@ -41,28 +41,53 @@ def read(reader, text):
     return dict(variable.split("=", 1) for variable in variables)
 
 
-def dump(rumor, prefix, values):
-    """Returns the file, and the names that have a warning."""
+def dump(rumor, prefix, values, syntax):
     lines = "".join(json.dumps({"key": prefix + name, "value": value}) + "\n"
                     for name, value in values.items())
     run(rumor, "load", "-", input=lines)
-    result = run(rumor, "dump", "--format", "env", prefix)
-    loaded = run(rumor, "load", "--json", "--format", "env", "--prefix", prefix, "-",
-                 input=result.stdout)
+    text = run(rumor, "dump", "--format", syntax, prefix).stdout
+    loaded = run(rumor, "load", "--json", "--format", "env", "--prefix", prefix, "-", input=text)
     if loaded.stderr or json.loads(loaded.stdout)["same"] != len(values):
         print("rumor load:", loaded.stdout, loaded.stderr)
-    return result.stdout, set(re.findall(rf"warning: {prefix}(\w+):", result.stderr))
+    return text
+
+
+def find_portable(rumor, prefix, values):
+    """The command names only the first keys that it refuses, so this removes them in rounds."""
+    portable = dict(values)
+    while True:
+        result = subprocess.run([rumor, "dump", "--format", "env", prefix], capture_output=True,
+                                encoding="utf-8", check=False)
+        if result.returncode == 0:
+            return portable
+        refused = re.findall(rf"{prefix}(\w+):", result.stderr)
+        run(rumor, "del", *(prefix + name for name in refused))
+        for name in refused:
+            del portable[name]
+
+
+def check_zsh_variables(rumor):
+    for name in run("zsh", "-fc", "print -l ${(k)parameters}").stdout.split():
+        key = f"zsh/{name}/{name}"
+        run(rumor, "set", key, "path[$(touch ran)]")
+        subprocess.run(["sh", "-c", '"$0" dump --format env "$1" >one.env && zsh -fc ". ./one.env"',
+                        rumor, f"zsh/{name}/"], capture_output=True, check=False)
+        if os.path.exists("ran"):
+            print(f"zsh runs the value of {name}")
+            os.remove("ran")
 
 
 def main(rumor, seed, count, *readers):
     generator = random.Random(int(seed))
     values = {f"V{number}": "".join(generator.choices(PARTS, k=generator.randrange(7)))
               for number in range(int(count))}
-    whole, warned = dump(rumor, f"all{seed}/", values)
-    portable = {name: value for name, value in values.items() if name not in warned}
-    part, _ = dump(rumor, f"portable{seed}/", portable)
-    if not 0 < len(warned) < len(values) / 4:
-        print(f"{len(warned)} of {count} values have a warning")
+    whole = dump(rumor, f"all{seed}/", values, "sh")
+    portable = find_portable(rumor, f"all{seed}/", values)
+    part = dump(rumor, f"portable{seed}/", portable, "env")
+    if not len(values) * 3 / 4 < len(portable) < len(values):
+        print(f"{len(portable)} of {count} values are portable")
+    if seed == "1":
+        check_zsh_variables(rumor)
     for reader in readers:
         text, wanted = (whole, values) if reader in SHELLS else (part, portable)
         got = read(reader, text)

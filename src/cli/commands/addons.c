@@ -112,6 +112,7 @@ addons_offer_words(const struct typed *typed, const char *placeholder)
 		candidate_offer(typed, load_format_name(FORMAT_DUMP), NULL);
 		candidate_offer(typed, load_format_name(FORMAT_ENV), NULL);
 		candidate_offer(typed, load_format_name(FORMAT_JSON), NULL);
+		candidate_offer(typed, "sh", NULL);
 	} else if (strcmp(placeholder, "TYPE") == 0) {
 		for (const struct listing_format *format = listing_formats;
 			format->name != NULL; format++)

@@ -40,6 +40,7 @@ struct dump {
 	/* For FORMAT_JSON and FORMAT_ENV. */
 	struct document *document;
 	char *prefix;
+	bool is_for_sh;      /* FORMAT_ENV, but the dotenv libraries need not read it */
 	bool has_shared_key; /* one that is not a fact */
 	uint64_t refused_count;
 };
@@ -187,18 +188,17 @@ refuse_key(struct dump *dump, const char *name, const char *reason)
 		report_note("%s%s: %s", dump->prefix, name, reason);
 }
 
-static void
-warn_unless_portable(const char *key, struct bytes value)
+static const char *
+check_portable(struct bytes value)
 {
 	char *text = mem_format("%.*s", (int)value.len, (const char *)value.data);
+	bool is_portable = env_portable_quote(text) != NULL;
 
-	if (env_portable_quote(text) == NULL)
-		report_note(
-			"warning: %s: this value is quoted for sh and systemd; "
-			"python-dotenv or Node can misread it and later ones, so use "
-			"rumor exec or --format json for them",
-			key);
 	free(text);
+	return is_portable
+		       ? nullptr
+		       : "python-dotenv or Node would misread this value; use --format "
+			 "sh for a shell or systemd, or else rumor exec";
 }
 
 static bool
@@ -219,10 +219,10 @@ add_item(void *context, const json_t *item)
 		reason = "the key has a TTL, which would be lost";
 	else if (item_value(item, &value, &len))
 		reason = document_add(dump->document, name, bytes_of(value, len));
+	if (reason == NULL && dump->format == FORMAT_ENV && !dump->is_for_sh)
+		reason = check_portable(bytes_of(value, len));
 	if (reason != NULL)
 		refuse_key(dump, name, reason);
-	else if (dump->format == FORMAT_ENV)
-		warn_unless_portable(key, bytes_of(value, len));
 	free(value);
 	backup_compare(&dump->backup, item);
 	dump->count++;
@@ -257,7 +257,7 @@ write_document(struct invocation *invocation, struct dump *dump)
 		return report(RUMOR_REFUSED,
 			"nothing was written: --format %s cannot hold %" PRIu64
 			" of the keys; choose another prefix, or omit --format",
-			load_format_name(dump->format), dump->refused_count);
+			invocation_option(invocation, "format"), dump->refused_count);
 	output_bytes(text);
 	return RUMOR_OK;
 }
@@ -270,14 +270,19 @@ run(struct invocation *invocation)
 	const char *path = invocation_option(invocation, "output");
 	const char *format = invocation_option(invocation, "format");
 	bool has_only_strings = invocation_has(invocation, "strings");
+	bool is_for_sh = format != NULL && strcmp(format, "sh") == 0;
 	struct dump dump = {
 		.backup.path = path != NULL && strcmp(path, "-") != 0 ? path : NULL,
 		.format = format != NULL ? load_format_find(format) : FORMAT_DUMP,
+		.is_for_sh = is_for_sh,
 	};
 
+	if (is_for_sh)
+		dump.format = FORMAT_ENV;
 	if (dump.format != FORMAT_DUMP && dump.format != FORMAT_JSON &&
 		dump.format != FORMAT_ENV)
-		return report_usage(invocation, "--format must be json, env or dump");
+		return report_usage(
+			invocation, "--format must be json, env, sh or dump");
 	if (has_only_strings && dump.format != FORMAT_JSON)
 		return report_usage(invocation, "--strings requires --format json");
 
@@ -315,7 +320,7 @@ static const struct option_entry options[] = {
 		.summary = "write to FILE, replacing it atomically"},
 	{.name = "format",
 		.argument = "SYNTAX",
-		.summary = "dump (default), json or env"},
+		.summary = "dump (default), json, env or sh"},
 	{.name = "strings",
 		.summary = "with --format json, print every value as a string"},
 	{0},
@@ -333,7 +338,7 @@ const struct command command_dump = {
 		"is incomplete. Facts of nodes that are not alive are included; "
 		"ephemeral keys and locks are not. The exit status is 1 if no key "
 		"begins with PREFIX. With --format, it prints the keys below PREFIX, "
-		"without it, as a nested JSON object or as a file that sh can source. "
+		"without it, as a nested JSON object or as a .env file. "
 		"If the format cannot hold a key, nothing is printed and the exit "
 		"status is 7. See rumor-dump(1).",
 	.options = options,

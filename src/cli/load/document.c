@@ -179,9 +179,11 @@ consists_of(const char *text, const char *characters)
 static bool
 is_evaluated(const char *name)
 {
-	static const char *const patterns[] = {"BASHPID", "BASH_*", "EUID", "HISTCMD",
-		"LINENO", "MAILCHECK", "MAILPATH", "OPTIND", "PPID", "PROMPT_COMMAND",
-		"PS[0-4]", "RANDOM", "SECONDS", "SRANDOM", "TMOUT", "UID"};
+	static const char *const patterns[] = {"BASHPID", "BASH_*", "COLUMNS", "EGID",
+		"ERRNO", "EUID", "FUNCNEST", "GID", "HISTCMD", "HISTSIZE", "KEYTIMEOUT",
+		"LINENO", "LINES", "LISTMAX", "MAILCHECK", "MAILPATH", "OPTIND", "PPID",
+		"PROMPT_COMMAND", "PS[0-4]", "RANDOM", "SAVEHIST", "SECONDS", "SHLVL",
+		"SRANDOM", "TMOUT", "TRY_BLOCK_*", "UID", "ZLE_RPROMPT_INDENT"};
 
 	for (size_t i = 0; i < countof(patterns); i++)
 		if (fnmatch(patterns[i], name, 0) == 0)

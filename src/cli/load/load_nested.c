@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -17,6 +18,8 @@
 
 /* How many values that fail the round trip are named. */
 #define ALTERED_COUNT_MAX 10
+
+#define DIGITS "0123456789"
 
 struct path {
 	uint8_t text[PATH_LEN_MAX + 1];
@@ -46,21 +49,55 @@ compact(struct bytes json, uint8_t *to)
 	return len;
 }
 
+/* Whether JavaScript, Python and jq, which read a double, print the same digits. */
+static bool
+is_exact_number(const char *text, size_t len)
+{
+	double number = strtod(text, nullptr);
+	double size = number < 0 ? -number : number;
+	char shortest[48];
+
+	/* Beyond these bounds, a reader rounds integers or prints an exponent. */
+	if (size > 0x1p53 || size < 1e-4)
+		return len == 1;
+	for (int decimals = 0;; decimals++) {
+		snprintf(shortest, sizeof(shortest), "%.*f", decimals, number);
+		if (strtod(shortest, nullptr) == number)
+			return bytes_equal(
+				bytes_of_string(shortest), bytes_of(text, len));
+	}
+}
+
+/* Whether valid JSON has only exact numbers, and no white space between its tokens. */
+static bool
+is_stable(const char *json)
+{
+	bool is_in_string = false;
+
+	for (size_t len; *json != '\0'; json += len) {
+		bool is_number = !is_in_string && strchr("-" DIGITS, *json) != nullptr;
+
+		len = is_number ? strspn(json, "+-.eE" DIGITS) : *json == '\\' ? 2 : 1;
+		if (is_number ? !is_exact_number(json, len)
+			      : !is_in_string && (unsigned char)*json <= ' ')
+			return false;
+		is_in_string ^= *json == '"';
+	}
+	return true;
+}
+
 bool
 load_nested_is_literal(struct bytes value)
 {
-	json_t *json =
+	json_auto_t *json =
 		json_loadb((const char *)value.data, value.len, LOAD_JSON_FLAGS, NULL);
-	bool is_literal =
-		json_is_number(json) || json_is_boolean(json) || json_is_array(json);
 
-	json_decref(json);
-	if (!is_literal)
+	if (!json_is_number(json) && !json_is_boolean(json) && !json_is_array(json))
 		return false;
 
-	uint8_t *text = mem_new(value.len);
+	char *text = mem_format("%.*s", (int)value.len, (const char *)value.data);
+	bool is_literal = strlen(text) == value.len && is_stable(text);
 
-	is_literal = compact(value, text) == value.len;
 	free(text);
 	return is_literal;
 }

@@ -70,7 +70,7 @@ const char *load_format_name(enum load_format format);
 enum load_format load_format_guess(const char *text, enum load_format expected);
 
 /* Whether FORMAT_JSON reads the bytes as a number, boolean or array, and stores them
- * unchanged. */
+ * unchanged, and a reader that keeps numbers in doubles changes none of them. */
 bool load_nested_is_literal(struct bytes value);
 
 /* Adds a key to `names` as true, and its parents as false. Returns false if one object
