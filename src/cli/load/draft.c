@@ -379,24 +379,45 @@ compare_value(struct draft *draft, const char *path)
 	return result;
 }
 
+/* Adds a key to `names` as true, and its parents as false. Returns false if one object
+ * cannot hold it beside the earlier keys. */
+static bool
+claim_key(json_t *names, const char *key)
+{
+	char *parent = mem_copy_string(key);
+	bool is_free = json_object_get(names, key) == NULL;
+
+	json_object_set_new_nocheck(names, key, json_true());
+	for (char *slash; is_free && (slash = strrchr(parent, '/')) != NULL;) {
+		*slash = '\0';
+		is_free = !json_is_true(json_object_get(names, parent));
+		if (is_free)
+			json_object_set_new_nocheck(names, parent, json_false());
+	}
+	free(parent);
+	return is_free;
+}
+
 static enum rumor_result
 compare_member(struct draft *draft, const char *key, const struct load_item *member)
 {
 	const char *omission = field_text(draft->omitted, key);
 
+	if (member->refusal != nullptr)
+		return report(RUMOR_INVALID,
+			"%s in line %" PRIu64
+			": a key cannot be null; to delete it, remove its line",
+			key, member->line);
 	if (bytes_has_control(member->key))
 		return report(
 			RUMOR_REFUSED, "%s: a key cannot have control characters", key);
 	if (omission[0] != '\0')
 		return report(RUMOR_REFUSED, "%s exists, and was left out: %s", key,
 			omission);
-	if (field_is_true(draft->edited, key))
-		return report(RUMOR_INVALID, "%s occurs again in line %" PRIu64, key,
-			member->line);
-	if (!load_nested_claim(draft->edited, key))
+	if (!claim_key(draft->edited, key))
 		return report(RUMOR_INVALID,
-			"%s in line %" PRIu64
-			": a name cannot be both a value and an object",
+			"%s in line %" PRIu64 ": a name cannot have two values, or "
+			"both a value and an object",
 			key, member->line);
 	return compare_key(draft, key, member->value);
 }
@@ -450,12 +471,6 @@ compare_members(struct draft *draft, struct load_parser *parser, const char *pat
 	if (!load_read_nested(parser) || load_source_failed(source))
 		return report(RUMOR_INVALID, "%s:%" PRIu64 ": %s", path,
 			source->error_line, source->error);
-	/* The parser skips a null, which would delete its key. */
-	if (parser->null_line != 0)
-		return report(RUMOR_INVALID,
-			"%s:%" PRIu64
-			": a key cannot be null; to delete it, remove its line",
-			path, parser->null_line);
 	if (parser->item_count == 0 && json_object_size(draft->items) > 0)
 		return report_empty(path);
 	return draft->result;
@@ -475,6 +490,7 @@ compare_document(struct draft *draft, const char *path)
 
 	parser->emit_empty = take_empty_object;
 	parser->checks_round_trip = true;
+	parser->refuses_null = true;
 
 	enum rumor_result result = compare_members(draft, parser, path);
 

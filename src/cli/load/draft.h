@@ -25,9 +25,9 @@ struct draft {
 	/* Private. The objects are indexed by key. */
 	struct document *document;
 	void *value;
-	json_t *items;   /* those in the text */
-	json_t *omitted; /* why each of the others is not */
-	json_t *edited;  /* the keys of the edited text; see load_nested_claim() */
+	json_t *items;             /* those in the text */
+	json_t *omitted;           /* why each of the others is not */
+	json_t *edited;            /* the keys of the edited text; see claim_key() */
 	struct load_input written; /* the members that have a step, for the warnings */
 	enum rumor_result result;
 };

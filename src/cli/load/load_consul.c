@@ -30,6 +30,31 @@ is_folder(const struct load_item *item)
 }
 
 static bool
+is_default(const json_t *name)
+{
+	return !load_json_is_set(name) ||
+	       bytes_equal(load_json_bytes(name), bytes_of_string("default"));
+}
+
+/* An export has no sessions, so only the flags show a lock or a semaphore there. */
+static const char *
+find_refusal(const json_t *object)
+{
+	if (load_json_is_set(member(object, "session", "Session")))
+		return "a Consul lock would never be released";
+	if (load_json_is_set(member(object, "flags", "Flags")))
+		return "Consul flags, which also mark a lock, cannot be stored; to "
+		       "import "
+		       "only the value, set them to 0";
+	if (!is_default(member(object, "namespace", "Namespace")) ||
+		!is_default(member(object, "partition", "Partition")))
+		return "Consul namespaces and partitions would merge; remove the "
+		       "field, "
+		       "and give each its own --prefix";
+	return nullptr;
+}
+
+static bool
 take_entry(struct load_parser *parser, uint64_t line, json_t *object)
 {
 	struct load_source *source = &parser->source;
@@ -53,15 +78,7 @@ take_entry(struct load_parser *parser, uint64_t line, json_t *object)
 			"%.512s: \"value\" is missing or not base64",
 			json_string_value(key));
 	}
-	if (load_json_is_set(member(object, "flags", "Flags")))
-		load_source_warn(source, line, "Consul flags are not imported");
-	if (load_json_is_set(member(object, "session", "Session")))
-		load_source_warn(
-			source, line, "a Consul lock is imported as a plain key");
-	if (load_json_is_set(member(object, "namespace", "Namespace")) ||
-		load_json_is_set(member(object, "partition", "Partition")))
-		load_source_warn(source, line,
-			"Consul namespaces and partitions are not imported");
+	item.refusal = find_refusal(object);
 	if (is_folder(&item))
 		load_source_warn(
 			source, line, "skipping an empty Consul directory entry");

@@ -28,6 +28,7 @@ struct reader {
 	const char *at; /* in the entry at the start of the source */
 	struct buffer value;
 	bool is_too_long;
+	const char *refusal; /* of the entry */
 	json_t *variables; /* the values so far; NULL unless references are expanded */
 };
 
@@ -39,12 +40,6 @@ fail(const struct reader *reader, const char *reason)
 
 	load_source_skip(source, (size_t)(reader->at - source->at));
 	return load_source_fail(source, source->line, "%s", reason);
-}
-
-static void
-warn(const struct reader *reader, const char *text)
-{
-	load_source_warn(&reader->parser->source, reader->parser->source.line, text);
 }
 
 /* --- characters --- */
@@ -150,8 +145,9 @@ read_character(struct reader *reader)
 	if (is_reference && reader->variables != NULL)
 		return expand_reference(reader);
 	if (is_reference)
-		warn(reader, "\"$\" is not expanded; use --expand, or put the value in "
-			     "single quotes if it is meant literally");
+		reader->refusal =
+			"\"$\" is not expanded; use --expand, or put the value "
+			"in single quotes if it is meant literally";
 	copy_character(reader);
 	return true;
 }
@@ -261,8 +257,8 @@ read_unquoted(struct reader *reader, bool is_after_blank, bool is_exported)
 	if (error != NULL)
 		return fail(reader, error);
 	if (text_curly_quote_len(reader->at) > 0)
-		warn(reader,
-			"curly quotes are stored as part of the value; use \" or '");
+		reader->refusal =
+			"curly quotes would be part of the value; use \" or '";
 	while (reader->at < end) {
 		if (line.expands && strncmp(reader->at, "\\$", 2) == 0) {
 			reader->at++;
@@ -319,13 +315,14 @@ emit(const struct reader *reader, struct bytes name)
 
 	if (!bytes_is_utf8(value))
 		return load_source_fail_encoding(&reader->parser->source, value);
-	if (reader->variables != NULL) {
+	if (reader->variables != NULL && reader->refusal == nullptr) {
 		json_object_setn_new_nocheck(reader->variables, (const char *)name.data,
 			name.len,
 			json_stringn_nocheck((const char *)value.data, value.len));
 	}
 	load_parser_emit(reader->parser, &(struct load_item){.key = name,
 						 .value = value,
+						 .refusal = reader->refusal,
 						 .line = reader->parser->source.line});
 	return true;
 }
@@ -339,6 +336,7 @@ read_entry(struct reader *reader)
 	struct bytes name = {0};
 
 	reader->at = source->at;
+	reader->refusal = nullptr;
 	buffer_clear(&reader->value);
 	while (text_space_len(reader->at) > 0)
 		reader->at += text_space_len(reader->at);

@@ -34,8 +34,7 @@ take_kv(struct load_parser *parser, uint64_t line, json_t *object)
 			(const char *)key);
 	} else {
 		if (load_json_is_set(json_object_get(object, "lease")))
-			load_source_warn(source, line,
-				"a key with an etcd lease is imported without a TTL");
+			item.refusal = "a key with an etcd lease would never expire";
 		parser->has_value |= decoded != NULL;
 		load_parser_emit(parser, &item);
 	}

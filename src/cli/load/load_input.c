@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/load/load_input.h"
 
+#include <fnmatch.h>
 #include <inttypes.h>
-#include <stdcountof.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -57,6 +57,35 @@ add_prefix(const struct load_input *input, struct bytes *key)
 	return joined;
 }
 
+static bool
+matches(const char *const *patterns, const char *key)
+{
+	for (; *patterns != nullptr; patterns++)
+		if (fnmatch(*patterns, key, 0) == 0)
+			return true;
+	return false;
+}
+
+/* Whether a key of another system would get a meaning here, such as that of a healthy
+ * instance or a fact. A prefix is the user's choice. */
+static bool
+is_reserved(const struct load_input *input, const char *key)
+{
+	static const char *const reserved[] = {ANSWERING_ROOT "*", QUESTION_ROOT "*",
+		EVENT_ROOT "*", FOLLOWING_ROOT "*", RELEASE_ROOT "*", SERVICE_ROOT "*",
+		"@*", nullptr};
+	/* What `dump --format json` has without a prefix: facts, releases, their
+	 * followers, and the status and maintenance of services. */
+	static const char *const exported[] = {"@*", FOLLOWING_ROOT "*/*",
+		RELEASE_ROOT "*/*", SERVICE_ROOT "*[:+]*", nullptr};
+
+	if (input->format == FORMAT_DUMP || input->prefix[0] != '\0')
+		return false;
+	if (input->format == FORMAT_JSON && matches(exported, key))
+		return fnmatch("@self/*", key, 0) == 0;
+	return matches(reserved, key);
+}
+
 static void
 add_entry(struct load_input *input, const struct load_item *item)
 {
@@ -72,6 +101,10 @@ add_entry(struct load_input *input, const struct load_item *item)
 		entry->fate = FATE_EVENT;
 	else if (load_rules_refuse(input->rules, item, reason))
 		entry_refuse(entry, reason);
+	else if (item->refusal != nullptr)
+		entry_refuse(entry, item->refusal);
+	else if (is_reserved(input, entry->key))
+		entry_refuse(entry, "rumor itself acts on this key; use --prefix");
 }
 
 /* Returns what to do if the new prefix and the `rest` of a key do not fit together, or
@@ -212,14 +245,6 @@ check_mirror(const struct reading *reading)
 	return check_mirror_has_keys(reading);
 }
 
-/* etcd omits an empty value, so this cannot be told from `etcdctl get --keys-only`. */
-static bool
-lacks_values(const struct reading *reading)
-{
-	return reading->input->format == FORMAT_ETCD &&
-	       reading->parser->item_count > 0 && !reading->parser->has_value;
-}
-
 static enum rumor_result
 check_whole(const struct reading *reading)
 {
@@ -233,37 +258,14 @@ check_whole(const struct reading *reading)
 		return report(RUMOR_INVALID,
 			"%s has no key that begins with %s (--strip)", input->name,
 			input->strip);
-	if (lacks_values(reading) && input->overwrites && parser->item_count > 1) {
+	/* etcd omits an empty value, so this cannot be told from --keys-only. */
+	if (input->format == FORMAT_ETCD && parser->item_count > 0 &&
+		!parser->has_value)
 		return report(RUMOR_INVALID,
-			"%s has no values, and would overwrite keys with empty ones; "
-			"export it without --keys-only",
+			"%s has no values; export it without --keys-only, or if they "
+			"are all empty, add \"value\":\"\" to a key",
 			input->name);
-	}
 	return input->mirror != NULL ? check_mirror(reading) : RUMOR_OK;
-}
-
-/* Another system's keys get a meaning there, such as that of a healthy instance. */
-static void
-warn_of_own_prefixes(const struct load_input *input)
-{
-	static const char *const roots[] = {ANSWERING_ROOT, QUESTION_ROOT, EVENT_ROOT,
-		FOLLOWING_ROOT, RELEASE_ROOT, SERVICE_ROOT};
-
-	for (size_t i = 0; i < countof(roots); i++) {
-		const struct entry *entry;
-
-		TAILQ_FOREACH(entry, &input->entries.list, link)
-		{
-			if (bytes_has_prefix(
-				    entry->item.key, bytes_of_string(roots[i])))
-				break;
-		}
-		if (entry != NULL)
-			report_note(
-				"warning: rumor itself acts on keys under %s, such as "
-				"%.512s; to store them elsewhere, change --prefix",
-				roots[i], entry->key);
-	}
 }
 
 void
@@ -287,8 +289,6 @@ load_input_warn(const struct load_input *input, const struct load_parser *parser
 			parser->altered_count);
 	if (input->joint_warning != NULL)
 		report_note("warning: %s", input->joint_warning);
-	if (input->format != FORMAT_DUMP)
-		warn_of_own_prefixes(input);
 }
 
 static void
@@ -300,10 +300,6 @@ report_warnings(const struct reading *reading)
 	load_input_warn(input, parser);
 	if (input->format != FORMAT_DUMP && parser->item_count == 0)
 		report_note("warning: %s has no keys", input->name);
-	if (lacks_values(reading))
-		report_note(
-			"warning: %s has no values; was it exported with --keys-only?",
-			input->name);
 	if (input->entries.replaced_count > 0) {
 		report_note("duplicate keys (the last occurrence wins): %" PRIu64
 			    ", such as %.512s",
@@ -342,6 +338,7 @@ load_input_read(struct load_input *input, FILE *file)
 	reading.file_size = reading.is_file ? (uint64_t)status.st_size : 0;
 	parser->expands = input->expands;
 	parser->checks_round_trip = true;
+	parser->refuses_null = input->overwrites && input->mirror == nullptr;
 
 	bool is_read = load_parser_run(parser, input->format);
 

@@ -5,7 +5,6 @@
 
 #include "base/bytes.h"
 #include "base/mem.h"
-#include "cli/load/document.h"
 #include "cli/load/load_json.h"
 #include "cli/load/load_parser.h"
 #include "cli/load/load_source.h"
@@ -102,57 +101,7 @@ load_nested_is_literal(struct bytes value)
 	return is_literal;
 }
 
-bool
-load_nested_claim(json_t *names, const char *key)
-{
-	char *parent = mem_copy_string(key);
-	bool is_free = json_object_get(names, key) == NULL;
-
-	json_object_set_new_nocheck(names, key, json_true());
-	for (char *slash; is_free && (slash = strrchr(parent, '/')) != NULL;) {
-		*slash = '\0';
-		is_free = !json_is_true(json_object_get(names, parent));
-		if (is_free)
-			json_object_set_new_nocheck(names, parent, json_false());
-	}
-	free(parent);
-	return is_free;
-}
-
 /* --- the round trip --- */
-
-/* Returns what `dump --format json` prints for this item alone. */
-static json_t *
-dump_item(const char *name, struct bytes value)
-{
-	struct document *document = document_new(FORMAT_JSON, false);
-	struct bytes text;
-
-	document_add(document, name, value);
-	document_finish(document, &text);
-
-	json_t *root =
-		json_loadb((const char *)text.data, text.len, LOAD_JSON_FLAGS, NULL);
-
-	document_free(document);
-	return root;
-}
-
-/* Returns the member that has the names by which the input led to `key`, or NULL. */
-static const json_t *
-find_member(const json_t *json, const struct path *path, struct bytes key)
-{
-	for (size_t depth = 0; depth <= path->depth; depth++) {
-		size_t start = path->lens[depth];
-		size_t end = depth < path->depth ? path->lens[depth + 1] - 1 : key.len;
-		char *name = mem_format(
-			"%.*s", (int)(end - start), (const char *)key.data + start);
-
-		json = json_object_get(json, name);
-		free(name);
-	}
-	return json;
-}
 
 static void
 warn_of_altered(
@@ -173,18 +122,14 @@ static void
 check_round_trip(struct load_parser *parser, const struct path *path,
 	const struct load_item *item, const json_t *value)
 {
-	char *name =
-		mem_format("%.*s", (int)item->key.len, (const char *)item->key.data);
-	json_auto_t *root = dump_item(name, item->value);
-	const json_t *dumped = find_member(root, path, item->key);
+	size_t slash_count = 0;
 
-	if (!load_nested_claim(parser->names, name))
-		warn_of_altered(parser, item, "not give back both uses of this name");
-	else if (dumped == NULL)
+	for (size_t i = 0; i < item->key.len; i++)
+		slash_count += item->key.data[i] == '/';
+	if (slash_count > path->depth)
 		warn_of_altered(parser, item, "nest this value under other names");
-	else if (!json_equal(dumped, value))
+	else if (json_is_string(value) == load_nested_is_literal(item->value))
 		warn_of_altered(parser, item, "give this value another type");
-	free(name);
 }
 
 /* --- reading --- */
@@ -197,11 +142,14 @@ read_leaf(struct load_parser *parser, const struct path *path, struct load_item 
 
 	if (value == NULL)
 		return false;
-	if (json_is_null(value)) {
+	if (json_is_null(value) && parser->refuses_null) {
+		item.refusal =
+			"a null would leave an earlier value in place; remove it, "
+			"and use rumor del or --mirror";
+		load_parser_emit(parser, &item);
+	} else if (json_is_null(value)) {
 		load_source_warn(&parser->source, item.line, "skipping a null value");
 		parser->altered_count++;
-		if (parser->null_line == 0)
-			parser->null_line = item.line;
 	} else {
 		uint8_t *text = mem_new(len);
 
@@ -216,6 +164,22 @@ read_leaf(struct load_parser *parser, const struct path *path, struct load_item 
 		free(text);
 	}
 	load_source_skip(&parser->source, len);
+	return true;
+}
+
+/* A second use of a name would replace a value. Only objects can be merged. */
+static bool
+claim_name(struct load_parser *parser, const struct load_item *item, bool is_object)
+{
+	const char *key = (const char *)item->key.data;
+	const json_t *earlier = json_object_getn(parser->names, key, item->key.len);
+
+	if (earlier != nullptr && !(is_object && json_is_true(earlier)))
+		return load_source_fail(&parser->source, item->line,
+			"%.*s occurs again; remove one of the two", (int)item->key.len,
+			key);
+	json_object_setn_new_nocheck(
+		parser->names, key, item->key.len, json_boolean(is_object));
 	return true;
 }
 
@@ -238,11 +202,14 @@ read_member(struct load_parser *parser, struct path *path, bool *is_first)
 		return load_source_fail(&parser->source, line,
 			"the key exceeds 512 bytes (limits.key_size_max)");
 	}
-	if (load_json_peek(&parser->source) != '{') {
-		return read_leaf(parser, path,
-			(struct load_item){
-				.key = bytes_of(path->text, len), .line = line});
-	}
+
+	struct load_item item = {.key = bytes_of(path->text, len), .line = line};
+	bool is_object = load_json_peek(&parser->source) == '{';
+
+	if (!claim_name(parser, &item, is_object))
+		return false;
+	if (!is_object)
+		return read_leaf(parser, path, item);
 	path->text[len] = '/';
 	path->lens[++path->depth] = len + 1;
 	*is_first = true;
@@ -284,9 +251,13 @@ read_object(struct load_parser *parser)
 bool
 load_read_nested(struct load_parser *parser)
 {
-	while (load_json_peek(&parser->source) != EOF)
+	while (load_json_peek(&parser->source) != EOF) {
 		if (!load_json_object(parser, read_object))
 			return false;
+		/* A further object overrides this one. */
+		json_object_clear(parser->names);
+		parser->refuses_null = true;
+	}
 	parser->is_closed = true;
 	return true;
 }

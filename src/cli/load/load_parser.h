@@ -23,13 +23,15 @@ enum load_format {
 /* Enough for the largest value of a .env file with each byte escaped. */
 #define ENV_ENTRY_LEN_MAX ((size_t)2100 << 10)
 
-#define LOAD_CONVERSION_ADVICE \
-	"convert it to JSON, for example with yq, and use --format json"
+#define LOAD_CONVERSION_ADVICE                                                        \
+	"convert it to JSON for --format json, but first quote values such as 1.10, " \
+	"007 and no, which converters change"
 
 struct load_item {
 	struct bytes key;
 	struct bytes value;
 	struct bytes version; /* in the dump; empty if it has none */
+	const char *refusal; /* a constant: why it cannot be stored as meant; or NULL */
 	uint64_t line;
 	uint64_t expires_ms; /* 0 for never */
 	uint64_t ttl_ms; /* from the write on; 0 if none, or if there is `expires_ms` */
@@ -43,13 +45,13 @@ struct load_parser {
 	void *context;
 	bool expands;           /* references in a .env file; may be set */
 	bool checks_round_trip; /* of a nested object; may be set */
+	bool refuses_null;      /* emits it with a refusal; may be set */
 	struct load_source source;
-	json_t *names; /* for that check; see load_nested_claim() */
+	json_t *names; /* the paths in the current nested object; true for objects */
 
 	/* What the input says about itself. */
 	uint64_t item_count;
 	uint64_t altered_count; /* of the values that fail the round trip */
-	uint64_t null_line;     /* of the first null in a nested object, or 0 */
 	bool has_header;        /* it begins like a dump */
 	char *dump_prefix;      /* from that header; NULL if the dump has all keys */
 	char *state_id;         /* from that header, or "" */
@@ -72,10 +74,6 @@ enum load_format load_format_guess(const char *text, enum load_format expected);
 /* Whether FORMAT_JSON reads the bytes as a number, boolean or array, and stores them
  * unchanged, and a reader that keeps numbers in doubles changes none of them. */
 bool load_nested_is_literal(struct bytes value);
-
-/* Adds a key to `names` as true, and its parents as false. Returns false if one object
- * cannot hold it beside the earlier keys. */
-bool load_nested_claim(json_t *names, const char *key);
 
 /* The file remains the caller's. */
 struct load_parser *load_parser_new(

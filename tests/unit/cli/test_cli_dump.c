@@ -582,8 +582,8 @@ START_TEST(a_key_is_escaped_in_rows_and_messages)
 	ck_assert_ptr_nonnull(strstr(run.out, "refused a\\x1b[2J\n"));
 	ck_assert_ptr_nonnull(strstr(run.err, "standard input:1: a\\x1b[2J: "));
 
-	run = LOAD(ANSWERS(INFO), "{\"key\":\"/w==\"}", "-n", "--json", "--format",
-		"etcd");
+	run = LOAD(ANSWERS(INFO), "{\"key\":\"/w==\",\"value\":\"\"}", "-n", "--json",
+		"--format", "etcd");
 	ck_assert_ptr_nonnull(
 		strstr(run.out, "{\"key\":\"\\\\xff\",\"action\":\"refused\"}"));
 }

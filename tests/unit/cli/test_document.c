@@ -58,6 +58,7 @@ take_item(void *keys, const struct load_item *item)
 		mem_format("%.*s", (int)item->key.len, (const char *)item->key.data);
 
 	ck_assert_ptr_null(json_object_get(keys, key));
+	ck_assert_ptr_null(item->refusal);
 	json_object_set_new(keys, key,
 		json_stringn((const char *)item->value.data, item->value.len));
 	free(key);

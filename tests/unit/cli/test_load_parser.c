@@ -41,6 +41,8 @@ write_item(void *context, const struct load_item *item)
 		fprintf(out, " ttl %" PRIu64, item->ttl_ms);
 	if (item->expires_ms != 0)
 		fprintf(out, " until %" PRIu64, item->expires_ms);
+	if (item->refusal != nullptr)
+		fputs(" refused", out);
 	fputc(';', out);
 }
 
@@ -149,16 +151,20 @@ static const struct {
 		"[{\"key\":\"a\",\"flags\":0,\"value\":\"AP8=\"},\n{\"key\":\"b\","
 		"\"value\":null},\n{\"key\":\"c/\",\"flags\":0,\"value\":\"\"},"
 		"\n{\"key\":\"d/\",\"flags\":7,\"value\":\"MQ==\"}]",
-		"1 a=\\x00\\xff;2 b=;4 d/=1;3 skipping an empty Consul directory "
-		"entry;4 Consul flags are not imported;"},
+		"1 a=\\x00\\xff;2 b=;4 d/=1 refused;3 skipping an empty Consul "
+		"directory entry;"},
+	{FORMAT_CONSUL,
+		"{\"Key\":\"a\",\"Value\":null,\"Flags\":0,\"Session\":\"s\"}"
+		"{\"Key\":\"b\",\"Value\":null,\"Namespace\":\"team\"}"
+		"{\"Key\":\"c\",\"Value\":null,\"Partition\":\"default\"}",
+		"1 a= refused;1 b= refused;1 c=;"},
 	{FORMAT_CONSUL, "{\"Key\":\"a\",\"Flags\":0,\"Value\":\"MQ==\"}", "1 a=1;"},
 	{FORMAT_CONSUL, "[]", ""},
 	{FORMAT_ETCD,
 		"{\"header\":{\"member_id\":14593247367553392847,\"raft_term\":2},"
 		"\"kvs\":[{\"key\":\"L2E=\",\"mod_revision\":2,\"value\":\"MQ==\"},"
 		"{\"key\":\"Yg==\",\"lease\":7}],\"count\":2}",
-		"1 /a=1;1 b=;1 a key with an etcd lease is imported without "
-		"a TTL;"},
+		"1 /a=1;1 b= refused;"},
 	{FORMAT_ETCD,
 		"{\"header\":{\"member_id\":14593247367553392847,\"raft_term\":2}}",
 		""},
@@ -183,13 +189,11 @@ static const struct {
 	{FORMAT_ENV, "A=\"a\\n\\\"\\$b\\d # \\\nc\" # c\nB='$x\\n\r\ny'\nC=c:\\new\\",
 		"1 A=a\\n\"$b\\\\d # c;3 B=$x\\\\n\\ny;5 C=c:\\\\new\\\\;"},
 	{FORMAT_ENV, "A='it'\\''s '\"'\"\nB=a=b'c", "1 A=it's ';2 B=a=b'c;"},
-	{FORMAT_ENV, "A=$1\nB=${A}",
-		"1 A=$1;2 B=${A};2 \"$\" is not expanded; use --expand, or put the "
-		"value "
-		"in single quotes if it is meant literally;"},
-	{FORMAT_ENV, "A=\u201cx\u201d",
-		"1 A=\u201cx\u201d;1 curly quotes are stored as part of "
-		"the value; use \" or ';"},
+	{FORMAT_ENV, "A=\"$B\"\nB=${A}\nC=$1",
+		"1 A=$B refused;2 B=${A} refused;3 C=$1;"},
+	{FORMAT_ENV, "A=\u201cx\u201d", "1 A=\u201cx\u201d refused;"},
+	{FORMAT_JSON, "{\"a\":{\"b\":1},\"a\":{\"c\":2}}{\"a\":{\"b\":3,\"c\":null}}",
+		"1 a/b=1;1 a/c=2;1 a/b=3;1 a/c= refused;"},
 };
 
 START_TEST(valid_input_gives_its_items)
@@ -319,6 +323,9 @@ static const struct {
 	{FORMAT_JSON, "[1]", 1, "expected a JSON object"},
 	{FORMAT_JSON, "{\"a\":{\"b\":1}\n", 2, "input is truncated"},
 	{FORMAT_JSON, "{\"a\":1,}", 1, "trailing comma"},
+	{FORMAT_JSON, "{\"a\":{\"b\":1},\n\"a/b\":2}", 2, "a/b occurs again"},
+	{FORMAT_JSON, "{\"a\":1,\"a\":{\"b\":2}}", 1, "a occurs again"},
+	{FORMAT_JSON, "{\"a\":{\"b\":2},\"a\":null}", 1, "a occurs again"},
 	{FORMAT_JSON, "{a:1}", 1, "a name"},
 	{FORMAT_JSON, "{\"a\" 1}", 1, "':'"},
 	{FORMAT_JSON, "{\"a\":01}", 1, "invalid JSON"},
