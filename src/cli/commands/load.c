@@ -51,7 +51,13 @@ static bool
 is_other(const struct load *load, const json_t *item)
 {
 	const char *key = field_text(item, "key");
+	const char *scope = load->input.scope;
 
+	/* An input with the scope "app/" says nothing of the key "app". */
+	if (load->input.mirror != nullptr &&
+		(!prefix_covers(load->input.mirror, key) ||
+			strncmp(key, scope, strlen(scope)) != 0))
+		return false;
 	return !field_is_true(item, "ephemeral") &&
 	       !event_key_is_generated(key, field_string(item, "expires") != NULL) &&
 	       load_entries_find(&load->input.entries, bytes_of_string(key)) == nullptr;
@@ -272,22 +278,6 @@ protect_releases(struct load *load)
 	return guard.result;
 }
 
-static void
-warn_of_overreach(const struct load *load)
-{
-	struct overreach overreach = {.prefix = load->input.mirror};
-	const struct entry *entry;
-
-	TAILQ_FOREACH(entry, &load->input.entries.list, link)
-	{
-		/* A key beside the subtree is intended if the input has it. */
-		if (entry->is_listed ||
-			prefix_strip(overreach.prefix, entry->key)[0] == '/')
-			overreach_note(&overreach, entry->key);
-	}
-	overreach_finish(&overreach, !load->pass.is_dry_run);
-}
-
 static enum rumor_result
 apply(struct load *load)
 {
@@ -298,10 +288,8 @@ apply(struct load *load)
 		result = list_keys(load, add_other);
 	if (result == RUMOR_OK && load->input.mirror != NULL)
 		result = protect_releases(load);
-	if (result == RUMOR_OK && load->input.mirror != NULL) {
-		warn_of_overreach(load);
+	if (result == RUMOR_OK && load->input.mirror != NULL)
 		result = load_pass_run(&load->pass, &load->input.entries);
-	}
 	if (result == RUMOR_OK && !load->pass.is_dry_run)
 		result = daemon_flush(load->invocation);
 	TAILQ_FOREACH(entry, &load->input.entries.list, link)
@@ -383,6 +371,7 @@ static enum rumor_result
 check_options(const struct invocation *invocation)
 {
 	const char *mirror = invocation_option(invocation, "mirror");
+	const char *prefix = invocation_option(invocation, "prefix");
 
 	if (mirror != NULL && mirror[0] == '\0') {
 		return report_usage(invocation,
@@ -393,9 +382,11 @@ check_options(const struct invocation *invocation)
 		return report_usage(invocation, "facts cannot be removed by --mirror");
 	if (!is_key_text(mirror) ||
 		!is_key_text(invocation_option(invocation, "strip")) ||
-		!is_key_text(invocation_option(invocation, "prefix")))
+		!is_key_text(prefix))
 		return report_usage(invocation,
 			"a prefix must be UTF-8 without control characters");
+	if (prefix != nullptr && load_rules_has_extra_slash(prefix))
+		return report_usage(invocation, "--prefix %s" LOAD_EXTRA_SLASH, prefix);
 	if (format_of(invocation) == FORMAT_UNKNOWN)
 		return report_usage(invocation,
 			"--format must be consul, etcd, env, json or dump; "
@@ -481,10 +472,10 @@ static const struct option_entry options[] = {
 		.summary = "replace ${NAME} in a .env file by its earlier value"},
 	{.name = "strip",
 		.argument = "PREFIX",
-		.summary = "load only the keys with PREFIX, without it"},
+		.summary = "load only the keys under PREFIX, without it"},
 	{.name = "prefix",
 		.argument = "PREFIX",
-		.summary = "prepend PREFIX to each key"},
+		.summary = "put the keys under PREFIX"},
 	{.name = "overwrite", .summary = "replace existing keys that differ"},
 	{.name = "mirror",
 		.argument = "PREFIX",

@@ -12,7 +12,7 @@
 #include "cli/args/report.h"
 #include "cli/io/input.h"
 #include "cli/load/document.h"
-#include "cli/load/load_entries.h"
+#include "cli/load/load_input.h"
 #include "cli/load/load_parser.h"
 #include "cli/load/load_source.h"
 #include "cli/run/daemon.h"
@@ -41,10 +41,7 @@ draft_init(struct draft *draft, struct invocation *invocation, const json_t *inf
 		.items = json_object(),
 		.omitted = json_object(),
 		.edited = json_object(),
-		.written = {.format = FORMAT_JSON, .strip = "", .rules = &draft->rules},
 	};
-	draft->written.prefix = draft->name;
-	load_entries_init(&draft->written.entries);
 	free(name);
 }
 
@@ -58,7 +55,6 @@ draft_fini(struct draft *draft)
 	json_decref(draft->items);
 	json_decref(draft->omitted);
 	json_decref(draft->edited);
-	load_input_fini(&draft->written);
 }
 
 enum rumor_result
@@ -230,7 +226,14 @@ read_prefix(struct draft *draft)
 enum rumor_result
 draft_read(struct draft *draft)
 {
-	return draft->is_prefix ? read_prefix(draft) : read_key(draft);
+	enum rumor_result result =
+		draft->is_prefix ? read_prefix(draft) : read_key(draft);
+
+	if (result == RUMOR_OK && json_object_size(draft->items) == 0 &&
+		load_rules_has_extra_slash(draft->name))
+		return report_usage(
+			draft->invocation, "%s" LOAD_EXTRA_SLASH, draft->name);
+	return result;
 }
 
 /* --- from the edited text to the writes --- */
@@ -426,15 +429,12 @@ static void
 take_member(void *context, const struct load_item *member)
 {
 	struct draft *draft = context;
-	size_t step_count = json_array_size(draft->steps);
 	char *name = mem_format("%s%.*s", draft->name, (int)member->key.len,
 		(const char *)member->key.data);
 	char *key = daemon_full_key(name, draft->rules.node);
 
 	if (draft->result == RUMOR_OK)
 		draft->result = compare_member(draft, key, member);
-	if (json_array_size(draft->steps) > step_count)
-		load_input_add(&draft->written, *member);
 	free(key);
 	free(name);
 }
@@ -494,9 +494,8 @@ compare_document(struct draft *draft, const char *path)
 
 	enum rumor_result result = compare_members(draft, parser, path);
 
-	draft->written.name = path;
 	if (result == RUMOR_OK)
-		load_input_warn(&draft->written, parser);
+		load_input_warn(path, parser);
 	load_parser_free(parser);
 	(void)fclose(file);
 	json_object_foreach(draft->items, key, item)

@@ -5,7 +5,6 @@
 
 #include "base/bytes.h"
 #include "cli/args/invocation.h"
-#include "cli/load/load_input.h"
 #include "cli/load/load_rules.h"
 #include "client/rumor.h"
 
@@ -25,10 +24,9 @@ struct draft {
 	/* Private. The objects are indexed by key. */
 	struct document *document;
 	void *value;
-	json_t *items;             /* those in the text */
-	json_t *omitted;           /* why each of the others is not */
-	json_t *edited;            /* the keys of the edited text; see claim_key() */
-	struct load_input written; /* the members that have a step, for the warnings */
+	json_t *items;   /* those in the text */
+	json_t *omitted; /* why each of the others is not */
+	json_t *edited;  /* the keys of the edited text; see claim_key() */
 	enum rumor_result result;
 };
 

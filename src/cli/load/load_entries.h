@@ -35,6 +35,7 @@ struct entry {
 	struct load_item item; /* each of its bytes is followed by a NUL */
 	struct bytes full_key; /* identifies it, since a fact has two spellings */
 	bool is_listed;        /* it comes from the cluster instead of the input */
+	bool was_rooted;       /* it began with a slash before --prefix was added */
 
 	enum fate fate;
 	bool is_newer_here;     /* with FATE_KEEP and FATE_CHANGE */

@@ -35,22 +35,49 @@ load_input_fini(struct load_input *input)
 {
 	load_entries_fini(&input->entries);
 	free(input->scope);
-	free(input->joint_warning);
 }
 
 /* --- items --- */
 
-/* Most keys of etcd begin with a slash, which would double that of the prefix. */
-static uint8_t *
+static bool
+is_under(const char *prefix, struct bytes key)
+{
+	if (!prefix_is_open(prefix))
+		return bytes_has_prefix(key, bytes_of_string(prefix));
+
+	char *text = mem_format("%.*s", (int)key.len, (const char *)key.data);
+	bool is_covered = strncmp(text, prefix, strlen(prefix)) == 0 &&
+			  prefix_covers(prefix, text);
+
+	free(text);
+	return is_covered;
+}
+
+static bool
+is_rooted(struct bytes key)
+{
+	return bytes_has_prefix(key, bytes_of_string("/"));
+}
+
+/* Puts --prefix before what --strip has left of a key, with one slash between two
+ * names. Returns the memory of the new key, which ends with a NUL. */
+static char *
 add_prefix(const struct load_input *input, struct bytes *key)
 {
 	size_t len = strlen(input->prefix);
-	uint8_t *joined = mem_new(len + key->len);
+	bool is_at_slash = len == 0 || input->prefix[len - 1] == '/';
+	/* Most keys of etcd begin with a slash. After a closed --strip, or in a nested
+	 * object, one stands for an empty name. */
+	bool is_separator =
+		prefix_is_open(input->strip) ||
+		(len > 0 && input->strip[0] == '\0' && input->format != FORMAT_JSON);
+	char *joined = mem_new(len + strlen("/") + key->len + 1);
 
 	memcpy(joined, input->prefix, len);
-	if (input->format == FORMAT_ETCD && input->prefix[len - 1] == '/' &&
-		key->len > 0 && key->data[0] == '/')
-		len--;
+	if (is_rooted(*key) && is_at_slash && is_separator)
+		*key = bytes_after(*key, 1);
+	else if (!is_rooted(*key) && key->len > 0 && prefix_is_open(input->prefix))
+		joined[len++] = '/';
 	if (key->len > 0)
 		memcpy(joined + len, key->data, key->len);
 	*key = bytes_of(joined, len + key->len);
@@ -87,13 +114,16 @@ is_reserved(const struct load_input *input, const char *key)
 }
 
 static void
-add_entry(struct load_input *input, const struct load_item *item)
+add_entry(struct load_input *input, const struct load_item *item, bool was_rooted)
 {
 	char space[LOAD_FULL_KEY_SIZE];
 	char reason[LOAD_REASON_SIZE];
-	struct entry *entry = load_entries_add(&input->entries, item,
-		load_rules_full_key(input->rules, item->key, space));
+	struct bytes key = load_rules_full_key(input->rules, item->key, space);
+	const struct entry *earlier = load_entries_find(&input->entries, key);
+	bool collides = earlier != nullptr && earlier->was_rooted != was_rooted;
+	struct entry *entry = load_entries_add(&input->entries, item, key);
 
+	entry->was_rooted = was_rooted;
 	if (entry_has_expired(entry, clock_wall_ms()))
 		entry->fate = FATE_EXPIRED;
 	else if (event_key_is_generated(
@@ -103,53 +133,12 @@ add_entry(struct load_input *input, const struct load_item *item)
 		entry_refuse(entry, reason);
 	else if (item->refusal != nullptr)
 		entry_refuse(entry, item->refusal);
+	else if (collides)
+		entry_refuse(entry,
+			"two keys get this name, one of them with a leading "
+			"slash; load those separately with --strip /");
 	else if (is_reserved(input, entry->key))
 		entry_refuse(entry, "rumor itself acts on this key; use --prefix");
-}
-
-/* Returns what to do if the new prefix and the `rest` of a key do not fit together, or
- * NULL. A prefix that ends within a name can replace another, as "db" does "web". */
-static const char *
-check_joint(const struct load_input *input, struct bytes rest)
-{
-	size_t len = strlen(input->prefix);
-	bool is_at_slash = len == 0 || input->prefix[len - 1] == '/';
-
-	if (rest.len == 0)
-		return NULL;
-	if (prefix_is_open(input->strip))
-		return rest.data[0] == '/' && is_at_slash ? "end --strip with a slash"
-							  : NULL;
-	if (prefix_is_open(input->prefix) && !prefix_is_separator((char)rest.data[0]))
-		return "end --prefix with a slash";
-	if (len > 0 && is_at_slash && rest.data[0] == '/' &&
-		input->format != FORMAT_ETCD)
-		return "the keys begin with a slash, so remove that, or the last one "
-		       "from --prefix";
-	if (strstr(input->prefix, "//") != NULL)
-		return "remove the extra slash from --prefix";
-	if (len > 0 && input->format == FORMAT_DUMP && input->strip[0] == '\0' &&
-		bytes_has_prefix(rest, bytes_of_string(input->prefix)))
-		return "omit --prefix, which the keys already have";
-	return NULL;
-}
-
-bool
-load_input_add(struct load_input *input, struct load_item item)
-{
-	const char *advice = check_joint(input, item.key);
-	uint8_t *joined =
-		input->prefix[0] != '\0' ? add_prefix(input, &item.key) : NULL;
-	bool is_inside = input->mirror == NULL ||
-			 bytes_has_prefix(item.key, bytes_of_string(input->mirror));
-
-	if (advice != NULL && input->joint_warning == NULL)
-		input->joint_warning = mem_format("this gives keys such as %.*s; %s",
-			(int)item.key.len, (const char *)item.key.data, advice);
-	if (is_inside)
-		add_entry(input, &item);
-	free(joined);
-	return is_inside;
 }
 
 static void
@@ -167,13 +156,25 @@ take_item(void *context, const struct load_item *read)
 	if (parser->item_count % PROGRESS_INTERVAL == 0)
 		report_progress("read", parser->item_count, parser->source.size,
 			reading->file_size);
-	if (!bytes_has_prefix(item.key, bytes_of_string(input->strip))) {
+	if (!is_under(input->strip, item.key)) {
 		reading->unmatched_count++;
 		return;
 	}
+	/* Then --prefix was more likely meant to select keys. */
+	if (input->format == FORMAT_DUMP && input->prefix[0] != '\0' &&
+		input->strip[0] == '\0' && is_under(input->prefix, item.key))
+		item.refusal = "the key already had this prefix; omit --prefix, or to "
+			       "select keys, give it to --strip too";
 	item.key = bytes_after(item.key, strlen(input->strip));
-	if (!load_input_add(input, item))
+
+	bool was_rooted = is_rooted(item.key);
+	char *joined = add_prefix(input, &item.key);
+
+	if (input->mirror == nullptr || is_under(input->mirror, item.key))
+		add_entry(input, &item, was_rooted);
+	else
 		reading->outside_count++;
+	free(joined);
 }
 
 /* --- the input as a whole --- */
@@ -206,8 +207,7 @@ check_mirror_has_keys(const struct reading *reading)
 		(parser->has_end && reading->outside_count == 0))
 		return RUMOR_OK;
 	return report(RUMOR_INVALID,
-		"%s has no key that begins with %s, so --mirror would remove all such "
-		"keys%s",
+		"%s has no key under %s, so --mirror would remove all such keys%s",
 		input->name, input->mirror,
 		reading->outside_count > 0 ? "; use --prefix to prepend a prefix" : "");
 }
@@ -217,14 +217,17 @@ check_mirror(const struct reading *reading)
 {
 	const struct load_input *input = reading->input;
 	const struct load_parser *parser = reading->parser;
+	char *subtree = prefix_close(input->mirror);
+	bool is_in_scope = strncmp(subtree, input->scope, strlen(input->scope)) == 0;
 
+	free(subtree);
 	if (parser->is_incomplete) {
 		return report(RUMOR_INVALID,
 			"%s is a dump of an uninitialized node; --mirror would remove "
 			"the keys that it lacks",
 			input->name);
 	}
-	if (strncmp(input->mirror, input->scope, strlen(input->scope)) != 0) {
+	if (!is_in_scope) {
 		return report(RUMOR_INVALID,
 			"%s only has keys that begin with %s; --mirror %s would remove "
 			"keys that it does not cover; use --mirror %s",
@@ -255,9 +258,8 @@ check_whole(const struct reading *reading)
 		return report(RUMOR_INVALID, "%s has no keys", input->name);
 	if (input->strip[0] != '\0' &&
 		input->entries.tree.count + reading->outside_count == 0)
-		return report(RUMOR_INVALID,
-			"%s has no key that begins with %s (--strip)", input->name,
-			input->strip);
+		return report(RUMOR_INVALID, "%s has no key under %s (--strip)",
+			input->name, input->strip);
 	/* etcd omits an empty value, so this cannot be told from --keys-only. */
 	if (input->format == FORMAT_ETCD && parser->item_count > 0 &&
 		!parser->has_value)
@@ -269,7 +271,7 @@ check_whole(const struct reading *reading)
 }
 
 void
-load_input_warn(const struct load_input *input, const struct load_parser *parser)
+load_input_warn(const char *name, const struct load_parser *parser)
 {
 	for (size_t i = 0; i < parser->source.warning_count; i++) {
 		const struct source_warning *warning = &parser->source.warnings[i];
@@ -278,7 +280,7 @@ load_input_warn(const struct load_input *input, const struct load_parser *parser
 		if (warning->count > 1)
 			snprintf(times, sizeof(times), " (%" PRIu64 " times)",
 				warning->count);
-		report_note("%s:%" PRIu64 ": warning: %s%s", input->name, warning->line,
+		report_note("%s:%" PRIu64 ": warning: %s%s", name, warning->line,
 			warning->text, times);
 	}
 	if (parser->altered_count > 0)
@@ -287,8 +289,6 @@ load_input_warn(const struct load_input *input, const struct load_parser *parser
 			" of the values; to keep the file as it is, store it as one "
 			"value: rumor set KEY <FILE",
 			parser->altered_count);
-	if (input->joint_warning != NULL)
-		report_note("warning: %s", input->joint_warning);
 }
 
 static void
@@ -297,7 +297,7 @@ report_warnings(const struct reading *reading)
 	const struct load_input *input = reading->input;
 	const struct load_parser *parser = reading->parser;
 
-	load_input_warn(input, parser);
+	load_input_warn(input->name, parser);
 	if (input->format != FORMAT_DUMP && parser->item_count == 0)
 		report_note("warning: %s has no keys", input->name);
 	if (input->entries.replaced_count > 0) {
@@ -307,8 +307,8 @@ report_warnings(const struct reading *reading)
 			input->entries.last_duplicate->key);
 	}
 	if (reading->unmatched_count > 0) {
-		report_note("skipped keys that do not begin with %s: %" PRIu64,
-			input->strip, reading->unmatched_count);
+		report_note("skipped keys outside %s: %" PRIu64, input->strip,
+			reading->unmatched_count);
 	}
 	if (reading->outside_count > 0) {
 		report_note("skipped keys outside %s: %" PRIu64, input->mirror,
@@ -316,13 +316,16 @@ report_warnings(const struct reading *reading)
 	}
 }
 
-/* Returns what --strip leaves of the prefix of a dump. */
-static const char *
-strip_scope(const char *scope, const char *strip)
+/* Returns what the options make of the prefix of a dump, which may be NULL. */
+static char *
+find_scope(const struct load_input *input, const char *dump_prefix)
 {
-	return scope != NULL && strncmp(scope, strip, strlen(strip)) == 0
-		       ? scope + strlen(strip)
-		       : "";
+	struct bytes rest = bytes_of_string(dump_prefix != nullptr ? dump_prefix : "");
+
+	if (rest.len <= strlen(input->strip) || !is_under(input->strip, rest))
+		return prefix_close(input->prefix);
+	rest = bytes_after(rest, strlen(input->strip));
+	return add_prefix(input, &rest);
 }
 
 enum rumor_result
@@ -343,8 +346,7 @@ load_input_read(struct load_input *input, FILE *file)
 	bool is_read = load_parser_run(parser, input->format);
 
 	report_progress_end();
-	input->scope = mem_format(
-		"%s%s", input->prefix, strip_scope(parser->dump_prefix, input->strip));
+	input->scope = find_scope(input, parser->dump_prefix);
 	result = is_read ? check_whole(&reading) : report_error(&reading);
 	if (result == RUMOR_OK)
 		report_warnings(&reading);

@@ -15,15 +15,14 @@ struct load_input {
 	const char *name; /* of the file, for messages */
 	enum load_format format;
 	bool expands;
-	const char *strip;  /* only keys with this prefix are read, without it; or "" */
+	const char *strip; /* only keys under this prefix are read, without it; or "" */
 	const char *prefix; /* is put before each key; "" for none */
-	const char *mirror; /* only keys with this prefix are kept; NULL for all */
+	const char *mirror; /* only keys under this prefix are kept; NULL for all */
 	bool overwrites;
 	const struct load_rules *rules;
 	struct load_entries entries; /* empty */
 
 	char *scope; /* the input has only keys with this prefix, by its own account */
-	char *joint_warning; /* about the first key that the prefixes garble; or NULL */
 };
 
 void load_input_fini(struct load_input *input);
@@ -32,8 +31,5 @@ void load_input_fini(struct load_input *input);
  * long, and RUMOR_INVALID for other errors. */
 enum rumor_result load_input_read(struct load_input *input, FILE *file);
 
-/* For a caller with its own parser. Returns false if --mirror leaves the item out. */
-bool load_input_add(struct load_input *input, struct load_item item);
-
-/* Reports the warnings about the parsed text and the added keys. */
-void load_input_warn(const struct load_input *input, const struct load_parser *parser);
+/* Reports the warnings about the parsed text of the file with this name. */
+void load_input_warn(const char *name, const struct load_parser *parser);

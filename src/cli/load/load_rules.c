@@ -69,6 +69,12 @@ load_rules_is_foreign(const struct load_rules *rules, struct bytes key)
 	       !bytes_equal(owner, bytes_of_string(rules->node));
 }
 
+bool
+load_rules_has_extra_slash(const char *prefix)
+{
+	return strstr(prefix, "//") != nullptr && strstr(prefix, "://") == nullptr;
+}
+
 /* Returns NULL if the key is valid. */
 static const char *
 key_error(struct bytes key)

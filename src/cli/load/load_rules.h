@@ -37,6 +37,11 @@ struct bytes load_rules_full_key(const struct load_rules *rules, struct bytes ke
 /* Whether the key is a fact, @NODE/NAME, of another node. */
 bool load_rules_is_foreign(const struct load_rules *rules, struct bytes key);
 
+/* Whether a typed prefix has two slashes in a row, other than those of a URL. */
+bool load_rules_has_extra_slash(const char *prefix);
+#define LOAD_EXTRA_SLASH \
+	" has an extra slash; remove it, or check for an unset variable"
+
 /* Returns true, and the reason, if the key is not valid or the item exceeds a limit. */
 bool load_rules_refuse(const struct load_rules *rules, const struct load_item *item,
 	char reason[LOAD_REASON_SIZE]);
