@@ -320,10 +320,11 @@ cluster_new(struct event_base *base, const char *socket_path, bool has_values)
 	cluster->socket_path = mem_copy_string(socket_path);
 	cluster->channel = channel_new(base, cluster->socket_path, lose, cluster);
 	pages_init(&cluster->pages, base);
+	cluster->pages.has_values = has_values;
 	pages_publish(&cluster->pages, TOPIC_SETUP, describe(has_values));
 	reach_init(&cluster->reach, base, cluster->socket_path, &cluster->pages);
-	cluster->releases = releases_new(base, &cluster->pages, has_values);
-	cluster->services = services_new(base, &cluster->pages, has_values);
+	cluster->releases = releases_new(base, &cluster->pages);
+	cluster->services = services_new(base, &cluster->pages);
 	cluster->state = event_new(base, -1, 0, on_state, cluster);
 	cluster->members = event_new(base, -1, 0, on_members, cluster);
 	cluster->second = event_new(base, -1, 0, on_second, cluster);

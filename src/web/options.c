@@ -14,7 +14,8 @@ static const struct option_entry table[] = {
 	{"listen", "ADDRESS", "IP:PORT or unix:PATH (default " LISTEN ")", .letter = 'l'},
 	{"socket", "PATH", "rumord's socket (default " SOCKET_PATH ")", .letter = 's'},
 	{"host", "NAME", "also accept this host name; may be repeated", .letter = 'H'},
-	{"no-values", NULL, "never show the values of keys", .letter = 'n'},
+	{"values", NULL, "show values to everyone who can connect", .letter = 'v'},
+	{"no-values", NULL, "show no values (default)", .letter = 'n'},
 	{"help", NULL, "show this help and exit", .letter = 'h'},
 	{"version", NULL, "show the version and exit", .letter = 'V'},
 	{0},
@@ -43,11 +44,7 @@ options_read(int argc, char *argv[], struct options *options)
 	};
 
 	*options = (struct options){.listen = LISTEN};
-	*site = (struct site_settings){
-		.socket_path = SOCKET_PATH,
-		.hosts = hosts,
-		.has_values = true,
-	};
+	*site = (struct site_settings){.socket_path = SOCKET_PATH, .hosts = hosts};
 	while (option_next(&parser)) {
 		switch (parser.entry->letter) {
 		case 'l':
@@ -60,8 +57,9 @@ options_read(int argc, char *argv[], struct options *options)
 		case 'H':
 			hosts[site->host_count++] = parser.argument;
 			break;
+		case 'v':
 		case 'n':
-			site->has_values = false;
+			site->has_values = parser.entry->letter == 'v';
 			break;
 		case 'h':
 			print_help();

@@ -27,14 +27,15 @@ static const struct {
 	const char *name;
 	enum event_kind kind;
 	size_t retained_count;
+	const char *hash_field; /* that is derived from values */
 } topics[TOPIC_COUNT] = {
 	[TOPIC_SETUP] = {"setup", EVENT_NEWS, 1},
-	[TOPIC_STATUS] = {"status", EVENT_STATE, 1},
+	[TOPIC_STATUS] = {"status", EVENT_STATE, 1, "fingerprint"},
 	[TOPIC_MEMBERS] = {"members", EVENT_STATE, 1},
 	[TOPIC_RELEASES] = {"releases", EVENT_NEWS, 1},
 	[TOPIC_SERVICES] = {"services", EVENT_NEWS, 1},
-	[TOPIC_CHANGE] = {"change", EVENT_NEWS, 50},
-	[TOPIC_REACH] = {"reach", EVENT_NEWS, 20},
+	[TOPIC_CHANGE] = {"change", EVENT_NEWS, 50, "version"},
+	[TOPIC_REACH] = {"reach", EVENT_NEWS, 20, "version"},
 };
 
 struct page {
@@ -113,6 +114,9 @@ pages_tell(
 void
 pages_publish(struct pages *pages, enum topic topic, json_t *data)
 {
+	if (!pages->has_values && topics[topic].hash_field != nullptr)
+		json_object_del(data, topics[topic].hash_field);
+
 	json_t *retained = pages->retained[topic];
 	char *text = event_data(data);
 	json_t *string = json_string_nocheck(text);

@@ -37,6 +37,7 @@ struct pages {
 	size_t count;
 	json_t *retained[TOPIC_COUNT]; /* arrays of data, oldest first */
 	struct event *beat;            /* shows which browsers have gone */
+	bool has_values;               /* as in struct site_settings; false at first */
 };
 
 /* How many pages can be open. More requests are refused. */
@@ -68,7 +69,7 @@ void pages_tell(
 	struct pages *pages, enum event_kind kind, const char *name, const char *data);
 
 /* Sends an event to all pages, and retains it for those that open later. Releases
- * `data`. */
+ * `data`, and without `has_values` omits its hash of values. */
 void pages_publish(struct pages *pages, enum topic topic, json_t *data);
 
 /* Returns the size of the oldest retained data, or 0. */

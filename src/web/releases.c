@@ -31,7 +31,6 @@ static_assert(RELEASE_COUNT_MAX + RELEASE_FOLLOWER_KEY_COUNT_MAX +
 
 struct releases {
 	struct pages *pages;
-	bool has_values;
 	struct event *collect; /* pending while changes are collected */
 
 	struct channel *channel; /* NULL while stopped */
@@ -78,7 +77,7 @@ on_change(void *context, const char *method, const json_t *params)
 		if (release_table_remove(&releases->table, key))
 			releases->has_changed = true;
 	} else if (release_table_add(&releases->table, key)) {
-		if (releases->has_values)
+		if (releases->pages->has_values)
 			json_object_set_new(releases->unread, key, json_true());
 		releases->has_changed = true;
 	} else if (releases->table.is_truncated != was_truncated) {
@@ -196,12 +195,11 @@ releases_stop(struct releases *releases)
 }
 
 struct releases *
-releases_new(struct event_base *base, struct pages *pages, bool has_values)
+releases_new(struct event_base *base, struct pages *pages)
 {
 	struct releases *releases = mem_new(sizeof(*releases));
 
 	releases->pages = pages;
-	releases->has_values = has_values;
 	releases->collect = event_new(base, -1, 0, on_collected, releases);
 	return releases;
 }

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
-#include <stdbool.h>
-
 struct channel;
 struct event_base;
 struct pages;
@@ -10,13 +8,12 @@ struct pages;
 /*
  * Sends the `releases` event to the pages whenever its data changes. It watches only
  * the names of keys and then reads the values that it needs, so the daemon never sends
- * it more than the start of a bundle. Without `has_values` it reads no value at all.
+ * it more than the start of a bundle. For pages without values it reads none at all.
  */
 struct releases;
 
 /* The pages must outlive it. */
-struct releases *releases_new(
-	struct event_base *base, struct pages *pages, bool has_values);
+struct releases *releases_new(struct event_base *base, struct pages *pages);
 void releases_free(struct releases *releases);
 
 /* Starts watching. Call releases_stop() when the channel is closed. */

@@ -12,9 +12,6 @@
 #include "format/field.h"
 #include "service/format/registry.h"
 
-/* Stands in for a hidden value, so that the key is validated all the same. */
-#define HIDDEN_VALUE "{\"address\":\"::1\",\"port\":1}"
-
 void
 service_table_init(struct service_table *table, bool has_values)
 {
@@ -74,8 +71,7 @@ bool
 service_table_apply(struct service_table *table, const json_t *change)
 {
 	const char *key = field_text(change, "key");
-	const char *value =
-		table->has_values ? field_text(change, "value") : HIDDEN_VALUE;
+	const char *value = field_text(change, "value");
 	bool was_known = json_object_get(table->items, key) != NULL;
 	const char *problem;
 	json_auto_t *item = registry_decode(key, bytes_of_string(value), &problem);

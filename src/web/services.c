@@ -28,7 +28,6 @@
 
 struct services {
 	struct pages *pages;
-	bool has_values;
 	struct event *collect; /* pending while changes are collected */
 
 	struct channel *channel; /* NULL while stopped */
@@ -89,14 +88,13 @@ services_start(struct services *services, struct channel *channel)
 {
 	struct rumor_request request = {
 		.method = "kv.watch",
-		.params = json_pack("{ss sb}", "prefix", SERVICE_ROOT, "keys_only",
-			!services->has_values),
+		.params = json_pack("{ss}", "prefix", SERVICE_ROOT),
 		.handler = on_refusal,
 		.notification_handler = on_change,
 		.context = services,
 	};
 
-	service_table_init(&services->table, services->has_values);
+	service_table_init(&services->table, services->pages->has_values);
 	services->is_listed = false;
 	services->channel = channel;
 	services->watch_id = channel_call(channel, request);
@@ -144,12 +142,11 @@ services_stop(struct services *services)
 }
 
 struct services *
-services_new(struct event_base *base, struct pages *pages, bool has_values)
+services_new(struct event_base *base, struct pages *pages)
 {
 	struct services *services = mem_new(sizeof(*services));
 
 	services->pages = pages;
-	services->has_values = has_values;
 	services->collect = event_new(base, -1, 0, on_collected, services);
 	return services;
 }

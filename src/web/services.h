@@ -1,21 +1,17 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
-#include <stdbool.h>
-
 #include <jansson.h>
 
 struct channel;
 struct event_base;
 struct pages;
 
-/* Sends the `services` event to the pages whenever its data changes. Without
- * `has_values` it reads no value from the daemon. */
+/* Sends the `services` event to the pages whenever its data changes. */
 struct services;
 
 /* The pages must outlive it. */
-struct services *services_new(
-	struct event_base *base, struct pages *pages, bool has_values);
+struct services *services_new(struct event_base *base, struct pages *pages);
 void services_free(struct services *services);
 
 /* Starts watching. Call services_stop() when the channel is closed. */

@@ -255,7 +255,6 @@ tell_keys(const struct site *site, struct evhttp_request *request,
 	size_t i;
 	json_t *item;
 
-	(void)site;
 	if (response->result != RUMOR_OK) {
 		refuse_keys(request,
 			response->result == RUMOR_DENIED ? 403
@@ -270,6 +269,8 @@ tell_keys(const struct site *site, struct evhttp_request *request,
 	{
 		if (key_is_internal(field_text(item, "key")))
 			json_object_set_new(item, "internal", json_true());
+		if (!site->settings->has_values)
+			json_object_del(item, "version");
 	}
 	text = json_dumps(response->object, JSON_COMPACT);
 	http_respond(request, 200, HTTP_JSON, bytes_of_string(text));

@@ -14,7 +14,10 @@ struct site_settings {
 	const char *socket_path; /* of the daemon */
 	const char **hosts;      /* names that are allowed in the Host header */
 	size_t host_count;
-	bool has_values; /* whether the values of keys are shown */
+
+	/* Whether values are shown, and with them versions and the fingerprint: those
+	 * contain hashes, from which a short value can be recovered. */
+	bool has_values;
 };
 
 /* The settings have to outlive it. */

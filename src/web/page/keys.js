@@ -222,7 +222,7 @@ async function read() {
 		more.hidden = !hasMore;
 		say(rows.length === 0 && prefix === '' ? 'There are no keys yet.'
 			: rows.length === 0 ? `No key begins with ${prefix}`
-			: hasValues ? '' : 'Values are hidden (rumor-web --no-values).');
+			: hasValues ? '' : 'Values are hidden without rumor-web --values.');
 	} catch (error) {
 		if (!signal.aborted)
 			say(`Cannot read the keys: ${error.message}`);

@@ -189,7 +189,7 @@ function updateRelease(node, release) {
 function show() {
 	const note = event.refused && event.items.length === 0
 		? `Releases cannot be shown: ${event.refused}`
-		: !hasValues ? 'Hashes and followers are hidden (rumor-web --no-values).'
+		: !hasValues ? 'Hashes and followers are hidden without rumor-web --values.'
 		: event.refused ? `Followers cannot be shown: ${event.refused}`
 		: event.truncated ? 'There are too many to show all; use rumor release status.' : '';
 

@@ -103,17 +103,17 @@ function makeService({id}) {
 function updateService(node, {rows}) {
 	const nodes = count(new Set(rows.map(instance => instance.node)).size, 'node');
 	const passing = rows.filter(isPassing).length;
-	const total = hasValues ? `${count(rows.length, 'instance')} on ${nodes}` : `on ${nodes}`;
+	const total = `${count(rows.length, 'instance')} on ${nodes}`;
 
 	setText(node.querySelector('.head p'),
 		passing === rows.length ? total : `${total}, ${passing > 0 ? whole(passing) : 'none'} passing`);
-	node.showRows(node.limitRows(rows).map(instance =>
-		({...instance, id: `${instance.node} ${targetOf(instance)}`})));
+	node.showRows(node.limitRows(rows).map((instance, i) =>
+		({...instance, id: `${instance.node} ${targetOf(instance) || i}`})));
 }
 
 function note() {
 	return [
-		!hasValues && 'Addresses, tags and reasons are hidden (rumor-web --no-values).',
+		!hasValues && 'Addresses, tags and reasons are hidden without rumor-web --values.',
 		event.truncated && 'There are too many instances to show all.',
 		event.invalid > 0 && `Ignoring ${count(event.invalid, 'invalid key')}.`,
 		(event.truncated || event.invalid > 0) && 'For details, run rumor service list.',

@@ -93,9 +93,13 @@ function showReaches() {
 export function addReach(reach) {
 	reaches = [...reaches, reach].slice(-BAR_COUNT);
 	showReaches();
-	for (const change of [...changes, ...userChanges])
-		if (change.key === reach.key && change.version === reach.version)
-			change.reach = reach;
+
+	// Without values there are no versions, so this is the newest change of the key.
+	const change = [...changes, ...userChanges]
+		.find(({key, version}) => key === reach.key && version === reach.version);
+
+	if (change)
+		change.reach = reach;
 	show();
 }
 
