@@ -11,6 +11,7 @@ WEB_PAGE = \
 	src/web/page/members.js \
 	src/web/page/releases.js \
 	src/web/page/services.js \
+	src/web/page/stream.js \
 	src/web/page/writes.js \
 	src/web/page/icon.svg \
 	src/web/page/icon-problem.svg \

@@ -129,6 +129,8 @@ take_change(void *context, const char *method, const json_t *params)
 	size_t *count =
 		is_internal ? &cluster->internal_change_count : &cluster->change_count;
 
+	if (strcmp(method, "watch.ready") == 0)
+		pages_publish(&cluster->pages, TOPIC_RESET, json_object());
 	if (strcmp(method, "kv.changed") != 0)
 		return;
 	if (!is_gone)
@@ -170,7 +172,10 @@ take_member_change(void *context, const char *method, const json_t *params)
 static void
 take_refusal(void *context, const struct rumor_response *response)
 {
-	pages_publish(&hear(context)->pages, TOPIC_CHANGE,
+	struct pages *pages = &hear(context)->pages;
+
+	pages_publish(pages, TOPIC_RESET, json_object());
+	pages_publish(pages, TOPIC_REFUSAL,
 		json_pack("{ss}", "refused", response->error_text));
 }
 
@@ -210,6 +215,7 @@ stop_watching(struct cluster *cluster)
 	channel_close(cluster->channel);
 	releases_stop(cluster->releases);
 	services_stop(cluster->services);
+	pages_forget(&cluster->pages, TOPIC_REFUSAL);
 	cluster->has_listings = false;
 	event_del(cluster->members);
 }
@@ -240,15 +246,6 @@ on_members(evutil_socket_t fd, short what, void *context)
 					       .context = cluster});
 }
 
-/* Nobody looks. What is known gets old, so the next page is not told of it. */
-static void
-rest(struct cluster *cluster)
-{
-	stop_watching(cluster);
-	pages_forget(&cluster->pages, TOPIC_STATUS);
-	pages_forget(&cluster->pages, TOPIC_MEMBERS);
-}
-
 static void
 start_watching(struct cluster *cluster)
 {
@@ -273,7 +270,7 @@ on_state(evutil_socket_t fd, short what, void *context)
 	(void)fd;
 	(void)what;
 	if (cluster->pages.count == 0) {
-		rest(cluster);
+		stop_watching(cluster);
 		return;
 	}
 	if (!channel_is_open(cluster->channel))
@@ -298,8 +295,7 @@ void
 cluster_show(struct cluster *cluster, struct evhttp_request *request)
 {
 	pages_open(&cluster->pages, request);
-	if (!channel_is_open(cluster->channel))
-		event_active(cluster->state, EV_TIMEOUT, 0);
+	event_active(cluster->state, EV_TIMEOUT, 0);
 }
 
 static json_t *

@@ -39,6 +39,9 @@ static const unsigned char releases_js[] = {
 static const unsigned char services_js[] = {
 #embed "services.js"
 };
+static const unsigned char stream_js[] = {
+#embed "stream.js"
+};
 static const unsigned char writes_js[] = {
 #embed "writes.js"
 };
@@ -63,6 +66,7 @@ const struct file files[] = {
 	{"/members.js", SCRIPT, members_js, sizeof(members_js)},
 	{"/releases.js", SCRIPT, releases_js, sizeof(releases_js)},
 	{"/services.js", SCRIPT, services_js, sizeof(services_js)},
+	{"/stream.js", SCRIPT, stream_js, sizeof(stream_js)},
 	{"/writes.js", SCRIPT, writes_js, sizeof(writes_js)},
 	{"/icon.svg", SVG, icon_svg, sizeof(icon_svg)},
 	{"/icon-problem.svg", SVG, icon_problem_svg, sizeof(icon_problem_svg)},

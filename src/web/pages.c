@@ -30,11 +30,13 @@ static const struct {
 	const char *hash_field; /* that is derived from values */
 } topics[TOPIC_COUNT] = {
 	[TOPIC_SETUP] = {"setup", EVENT_NEWS, 1},
+	[TOPIC_RESET] = {"reset", EVENT_NEWS, 0},
 	[TOPIC_STATUS] = {"status", EVENT_STATE, 1, "fingerprint"},
 	[TOPIC_MEMBERS] = {"members", EVENT_STATE, 1},
 	[TOPIC_RELEASES] = {"releases", EVENT_NEWS, 1},
 	[TOPIC_SERVICES] = {"services", EVENT_NEWS, 1},
 	[TOPIC_CHANGE] = {"change", EVENT_NEWS, 50, "version"},
+	[TOPIC_REFUSAL] = {"change", EVENT_NEWS, 1},
 	[TOPIC_REACH] = {"reach", EVENT_NEWS, 20, "version"},
 };
 
@@ -188,11 +190,15 @@ pages_open(struct pages *pages, struct evhttp_request *request)
 	bufferevent_enable(stream_of(page), EV_READ);
 	if (!event_pending(pages->beat, EV_TIMEOUT, NULL))
 		event_add(pages->beat, &beat);
-	for (size_t i = 0; i < TOPIC_COUNT; i++)
-		for (size_t j = 0; j < json_array_size(pages->retained[i]); j++)
+	for (size_t i = 0; i < TOPIC_COUNT; i++) {
+		const json_t *retained = pages->retained[i];
+
+		if (topics[i].kind == EVENT_STATE)
+			continue;
+		for (size_t j = 0; j < json_array_size(retained); j++)
 			page_tell(page, topics[i].name,
-				json_string_value(
-					json_array_get(pages->retained[i], j)));
+				json_string_value(json_array_get(retained, j)));
+	}
 }
 
 void

@@ -23,11 +23,13 @@ struct page;
  * describes their data. */
 enum topic {
 	TOPIC_SETUP,
+	TOPIC_RESET,
 	TOPIC_STATUS,
 	TOPIC_MEMBERS,
 	TOPIC_RELEASES,
 	TOPIC_SERVICES,
 	TOPIC_CHANGE,
+	TOPIC_REFUSAL, /* a change event that says that no others will come */
 	TOPIC_REACH,
 	TOPIC_COUNT,
 };
@@ -58,7 +60,8 @@ enum event_kind {
 void pages_init(struct pages *pages, struct event_base *base);
 void pages_fini(struct pages *pages);
 
-/* Begins the answer to a request, whose headers are set, with the retained events. */
+/* Begins the answer to a request, whose headers are set, with the retained events
+ * except states, which may be old. */
 void pages_open(struct pages *pages, struct evhttp_request *request);
 
 /* Returns a value as the data of an event, one line; free() it. */

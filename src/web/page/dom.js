@@ -20,6 +20,9 @@ export function setText(node, text) {
 		node.textContent = text;
 }
 
+// Marks a section whose data may be old.
+export const setStale = (id, isStale) => byId(id).classList.toggle('stale', isStale);
+
 // Returns a function that makes the children of `parent` those of a list of items. An
 // element belongs to the `id` of its item: it stays as long as that does, with its focus.
 export function keptList(parent, make, update) {

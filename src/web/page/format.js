@@ -33,8 +33,7 @@ export function size(bytes) {
 	return `${i === 0 ? whole(bytes) : bytes.toFixed(1)} ${units[i]}`;
 }
 
-export const timeOfDay = ms => time.format(ms);
 export const exactTime = ms => exact.format(ms);
 
-// The time of today, or the day.
-export const moment = ms => Date.now() - ms < DAY_MS / 2 ? time.format(ms) : day.format(ms);
+// The time of today, or the day. It has to be formatted again tomorrow.
+export const moment = ms => (day.format(ms) === day.format(Date.now()) ? time : day).format(ms);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 // Keys and values by prefix, with what is below a slash as one row. The prefix is in the
 // fragment of the address, after "#/", so it can be linked.
-import {byId, element, keptList, setText} from './dom.js';
-import {count, exactTime, moment, size} from './format.js';
+import {byId, element, keptList, setStale, setText} from './dom.js';
+import {count, exactTime, size} from './format.js';
 
 // What is read at first, and for each "Show more".
 const ROW_COUNT = 100;
@@ -16,6 +16,9 @@ const SHORT_LENGTH = 120;
 const REFRESH_MS = 300;
 const REST_FACTOR = 4;
 
+// A request may stall although the events arrive.
+const TIMEOUT_MS = 10000;
+
 // No key with the same beginning comes after this.
 const LAST = '\u{10ffff}';
 
@@ -28,14 +31,15 @@ const note = byId('keys-note');
 const showRows = keptList(byId('keys-rows'), makeRow, updateRow);
 const showInternalRows = keptList(byId('keys-internal-rows'), makeRow, updateRow);
 
-let prefix = '';
+let prefix = prefixOfPage();
 let steps = 1;
 let reading = null; // an AbortController, or null when nothing is being read
 let tookMs = 0;
 let isOutdated = false;
 let timer = null;
 let hasValues = true;
-let isStarted = false;
+let isWatched = true; // whether changes are reported
+let failure = null; // of the last read
 
 // --- addresses ---
 
@@ -108,18 +112,17 @@ function showValue(cell, item) {
 
 function showItem([name, value, written], item) {
 	setText(name, localName(item.key));
-	if (!hasValues)
-		return;
-	showValue(value, item);
 	value.classList.toggle('empty', item.value === '');
 	value.classList.toggle('binary', item.value_b64 !== undefined);
-
-	const time = element('time', '', moment(new Date(item.modified)));
-
-	time.title = exactTime(new Date(item.modified));
-	written.replaceChildren(time, ` ${item.origin}`);
+	if (!('modified' in item)) {
+		value.replaceChildren();
+		return;
+	}
+	showValue(value, item);
+	written.replaceChildren(element('time', '', exactTime(new Date(item.modified))),
+		element('span', '', item.origin));
 	if (item.expires)
-		written.append(element('span', '', `expires ${moment(new Date(item.expires))}`));
+		written.append(element('span', '', `expires ${exactTime(new Date(item.expires))}`));
 }
 
 function updateRow(row, item) {
@@ -165,11 +168,12 @@ const isFolded = row =>
 const unfolded = rows => rows.filter(row => !isFolded(row));
 
 async function ask(after, signal) {
-	const answer = await fetch(`keys?${new URLSearchParams({prefix, after})}`, {signal});
+	const answer = await fetch(`keys?${new URLSearchParams({prefix, after})}`,
+		{signal: AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)])});
 	const result = await answer.json();
 
 	if (!answer.ok)
-		throw new Error(result.error);
+		throw new Error(result.error, {cause: answer.status});
 	return result;
 }
 
@@ -194,7 +198,11 @@ async function readRows(signal) {
 	return [rows, true];
 }
 
-function say(text) {
+function show(rows, hasMore, text) {
+	showRows(unfolded(rows));
+	showInternalRows(rows.filter(isFolded));
+	byId('keys-internal').hidden = !rows.some(isFolded);
+	more.hidden = !hasMore;
 	setText(note, text);
 	note.hidden = text === '';
 }
@@ -216,21 +224,19 @@ async function read() {
 	try {
 		const [rows, hasMore] = await readRows(signal);
 
-		showRows(unfolded(rows));
-		showInternalRows(rows.filter(isFolded));
-		byId('keys-internal').hidden = !rows.some(isFolded);
-		more.hidden = !hasMore;
-		say(rows.length === 0 && prefix === '' ? 'There are no keys yet.'
+		show(rows, hasMore, rows.length === 0 && prefix === '' ? 'There are no keys yet.'
 			: rows.length === 0 ? `No key begins with ${prefix}`
 			: hasValues ? '' : 'Values are hidden without rumor-web --values.');
+		failure = null;
+		tookMs = performance.now() - begunMs;
 	} catch (error) {
-		if (!signal.aborted)
-			say(`Cannot read the keys: ${error.message}`);
+		if (signal.aborted)
+			return;
+		show([], false, `Cannot read the keys: ${error.message}`);
+		failure = error;
 	}
-	if (signal.aborted)
-		return;
+	setStale('keys', false);
 	reading = null;
-	tookMs = performance.now() - begunMs;
 	refresh();
 }
 
@@ -258,28 +264,30 @@ function select(start) {
 	prefix = start;
 	steps = 1;
 	showPath();
-	return read();
+	show([], false, '');
+	setStale('keys', true);
+	read();
 }
 
 // Without a key, any may have changed.
-export function keyChanged(key) {
+export function keyChanged({key, refused}) {
+	isWatched &&= !refused;
 	isOutdated ||= key === undefined || key.startsWith(prefix);
 	refresh();
 }
 
-// To be called again when the connection was lost.
-export async function startKeys(isWithValues) {
+// Reads again if no event will prompt that, unless the request itself was refused.
+export function pollKeys() {
+	if (failure ? ![400, 403].includes(failure.cause) : !isWatched)
+		keyChanged({});
+}
+
+// To be called again when changes may have been missed.
+export function startKeys(isWithValues) {
 	hasValues = isWithValues;
+	isWatched = true;
 	byId('keys').classList.toggle('valueless', !hasValues);
-	if (isStarted) {
-		read();
-		return;
-	}
-	isStarted = true;
-	input.value = prefixOfPage();
-	await select(input.value);
-	if (prefix !== '')
-		byId('keys').scrollIntoView();
+	read();
 }
 
 more.addEventListener('click', () => {
@@ -298,3 +306,6 @@ window.addEventListener('hashchange', () => {
 	select(input.value);
 	byId('keys-path').lastChild.focus();
 });
+
+input.value = prefix;
+showPath();

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 // The table of members. Those with a trouble come first.
-import {byId, element, isInUse, keptList, setText} from './dom.js';
+import {byId, element, isInUse, keptList, setStale, setText} from './dom.js';
 import {count, duration, milliseconds} from './format.js';
 
 // So many are shown until all are asked for.
@@ -138,6 +138,7 @@ function show() {
 }
 
 export function showMembers(list) {
+	setStale('members', false);
 	members = list;
 	sort();
 	show();

@@ -1,18 +1,14 @@
 // SPDX-License-Identifier: MIT
 // Listens to what rumor-web tells, and says whether all is well.
-import {byId, element, keptList, setText} from './dom.js';
+import {byId, element, keptList, setStale, setText} from './dom.js';
 import {showFigures} from './figures.js';
-import {count, timeOfDay} from './format.js';
-import {keyChanged, startKeys} from './keys.js';
+import {count, exactTime} from './format.js';
+import {keyChanged, pollKeys, startKeys} from './keys.js';
 import {showMembers, showVoters} from './members.js';
 import {noteLiveHosts, showReleases, startReleases} from './releases.js';
 import {showServices, startServices} from './services.js';
-import {addChange, addReach, forgetWrites} from './writes.js';
-
-const AGAIN_MS = 500;
-
-// The status comes every 2 s, so a connection without it is dead.
-const SILENCE_MS = 10000;
+import {listen} from './stream.js';
+import {addChange, addReach, forgetWrites, showChanges} from './writes.js';
 
 const ICONS = {well: 'icon.svg', problem: 'icon-problem.svg', down: 'icon-down.svg'};
 
@@ -27,7 +23,7 @@ const showReasons = keptList(byId('reasons'),
 
 let node = '';
 let seenMs = null; // when the daemon answered last
-let silence = null;
+let hasValues = false;
 
 // --- the verdict ---
 
@@ -43,14 +39,14 @@ function show(state, verdict, about, reasons = []) {
 	showReasons(reasons.map(reason => ({...reason, id: reason.reason})));
 }
 
-function showDown(who, why) {
-	const last = seenMs === null ? ''
-		: ` The data below is from ${timeOfDay(seenMs)}.`;
+function showDown(verdict, why) {
+	const last = seenMs === null ? '' : ` The data below is from ${exactTime(seenMs)}.`;
 
-	show('down', `${who} is not responding`,
-		`${why}. For details, run systemctl status ${who} on the host. ` +
-			`This page reconnects automatically.${last}`);
+	show('down', verdict, `${why}. This page reconnects automatically.${last}`);
 }
+
+const showUnreachable = (who, why) => showDown(`${who} is not responding`,
+	`${why}. For details, run systemctl status ${who} on the host`);
 
 function aboutMembers({members: {alive, suspect, dead}, node: {name, cluster}, initialized}) {
 	const all = alive + suspect + dead;
@@ -77,63 +73,57 @@ function showStatus(status) {
 		: `Healthy, with ${count(reasons.length, 'note')}`, aboutMembers(status), reasons);
 	showFigures(status);
 	showVoters(status.quorum);
+	showChanges();
+	pollKeys();
 }
 
 // --- what rumor-web tells ---
 
+// Changes may have been missed, so each section is stale until its data has come again.
+function reset() {
+	for (const id of ['members', 'releases', 'services', 'keys'])
+		setStale(id, true);
+	startKeys(hasValues);
+}
+
 const HANDLERS = {
 	setup({version, values}) {
+		hasValues = values;
 		forgetWrites();
 		setText(byId('version'), `rumor-web ${version}`);
-		startKeys(values);
 		startReleases(values);
 		startServices(values);
+		reset();
+	},
+	reset,
+	lost({isFull}) {
+		if (isFull)
+			showDown('Too many pages are open', 'rumor-web serves 32 browsers at once; close another');
+		else
+			showUnreachable('rumor-web', 'The connection was lost');
 	},
 	status(status) {
 		if (status.down)
-			showDown('rumord', status.down);
+			showUnreachable('rumord', status.down);
 		else
 			showStatus(status);
 	},
 	members(members) {
+		const isLinkToKeys = byId('main').hidden && byId('keys-prefix').value !== '';
+
 		byId('main').hidden = false;
 		showMembers(members);
 		noteLiveHosts(members);
+		if (isLinkToKeys)
+			byId('keys').scrollIntoView();
 	},
 	change(change) {
 		addChange(change);
-		keyChanged(change.key);
+		keyChanged(change);
 	},
 	reach: addReach,
 	releases: showReleases,
 	services: showServices,
 };
 
-function connect(isAgain) {
-	const source = new EventSource('events');
-	let isOpen = false;
-
-	function connectAgain() {
-		clearTimeout(silence);
-		source.close();
-		setTimeout(connect, AGAIN_MS, !isOpen);
-	}
-
-	source.addEventListener('open', () => {
-		isOpen = true;
-	});
-	source.addEventListener('error', () => {
-		if (isAgain && !isOpen)
-			showDown('rumor-web', 'The connection was lost');
-		connectAgain();
-	});
-	for (const [name, handle] of Object.entries(HANDLERS))
-		source.addEventListener(name, event => handle(JSON.parse(event.data)));
-	source.addEventListener('status', event => {
-		clearTimeout(silence);
-		if (!JSON.parse(event.data).down)
-			silence = setTimeout(connectAgain, SILENCE_MS);
-	});
-}
-
-connect(false);
+listen((name, data) => HANDLERS[name]?.(data));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 // Which host runs which release. Followers with the same files and state share a row, and
 // those with a problem come first.
-import {byId, element, keptList, setText} from './dom.js';
+import {byId, element, keptList, setStale, setText} from './dom.js';
 import {count, exactTime, whole} from './format.js';
 
 // Until "Show all" is pressed.
@@ -204,6 +204,7 @@ export function startReleases(values) {
 }
 
 export function showReleases(data) {
+	setStale('releases', false);
 	event = data;
 	show();
 }

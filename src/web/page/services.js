@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 // The instances of each service. Long lists are rendered in steps; the filter searches all.
-import {byId, element, keptList, setText} from './dom.js';
+import {byId, element, keptList, setStale, setText} from './dom.js';
 import {count, whole} from './format.js';
 
 // How many are shown at first, and how many each press of the button adds.
@@ -139,6 +139,7 @@ export function startServices(values) {
 }
 
 export function showServices(data) {
+	setStale('services', false);
 	event = data;
 	instances = data.items.map(item => ({...item, state: 'passing'})).concat(data.inactive ?? []);
 	instances.sort((a, b) =>

@@ -10,7 +10,7 @@ const SHOWN_COUNT = 12;
 
 const list = byId('changes-list');
 const withInternal = byId('changes-internal');
-const showChanges = keptList(list, makeChange, updateChange);
+const showRows = keptList(list, makeChange, updateChange);
 
 let changes = []; // the newest first
 let userChanges = []; // the same without internal keys, which could crowd them out
@@ -100,13 +100,13 @@ export function addReach(reach) {
 
 	if (change)
 		change.reach = reach;
-	show();
+	showChanges();
 }
 
 // --- what changed ---
 
 function makeChange(change) {
-	const time = element('time', '', moment(change.at_ms));
+	const time = element('time');
 
 	time.title = exactTime(change.at_ms);
 	return element('li', '', time, change.key ? keyLink(change.key) : element('span'),
@@ -114,8 +114,9 @@ function makeChange(change) {
 }
 
 function updateChange(row, change) {
-	const [, what, result] = row.children;
+	const [time, what, result] = row.children;
 
+	setText(time, moment(change.at_ms));
 	if (!change.key)
 		setText(what, change.refused ?? `and ${count(change.skipped, 'other')}`);
 	row.classList.toggle('gone', change.gone === true);
@@ -123,7 +124,7 @@ function updateChange(row, change) {
 }
 
 // Nothing moves away under the pointer: what is new waits.
-function show() {
+export function showChanges() {
 	const isHeld = isInUse(list) && list.childElementCount === SHOWN_COUNT;
 	const selected = withInternal.checked ? changes : userChanges;
 	const newCount = selected.filter(change => change.id >= shownId).length;
@@ -134,7 +135,7 @@ function show() {
 		return;
 	shownId = nextId;
 	byId('changes-none').hidden = selected.length > 0;
-	showChanges(selected.slice(0, SHOWN_COUNT));
+	showRows(selected.slice(0, SHOWN_COUNT));
 }
 
 export function addChange(change) {
@@ -142,7 +143,7 @@ export function addChange(change) {
 		.slice(0, CHANGE_COUNT);
 	if (!change.internal)
 		userChanges = [changes[0], ...userChanges].slice(0, CHANGE_COUNT);
-	show();
+	showChanges();
 }
 
 // They are all told again after the connection was lost.
@@ -150,11 +151,12 @@ export function forgetWrites() {
 	changes = [];
 	userChanges = [];
 	reaches = [];
+	showReaches();
 }
 
-withInternal.addEventListener('change', show);
-list.addEventListener('pointerleave', show);
-list.addEventListener('focusout', () => setTimeout(show));
+withInternal.addEventListener('change', showChanges);
+list.addEventListener('pointerleave', showChanges);
+list.addEventListener('focusout', () => setTimeout(showChanges));
 for (let i = 0; i < BAR_COUNT; i++)
 	byId('reach-bars').append(element('li'));
 showReaches();
