@@ -279,36 +279,39 @@ tell_keys(const struct site *site, struct evhttp_request *request,
 
 /* Returns NULL if the query makes no sense. */
 static json_t *
-read_query(const char *query)
+read_query(const char *query, bool has_values)
 {
 	char *prefix = NULL;
 	char *after = NULL;
+	char *whole = nullptr;
 	json_t *params = NULL;
 
 	if (target_find_parameter(query, "prefix", &prefix) &&
-		target_find_parameter(query, "after", &after))
-		params = json_pack("{ss* ss* si si}", "prefix", prefix, "after", after,
-			"limit", KEY_COUNT_MAX, "timeout_ms", CHANNEL_NO_WAIT_MS);
+		target_find_parameter(query, "after", &after) &&
+		target_find_parameter(query, "whole", &whole))
+		params = json_pack("{ss* ss* si sb so* si}", "prefix", prefix, "after",
+			after, "limit", whole != nullptr ? 1 : KEY_COUNT_MAX,
+			"keys_only", !has_values, "value_max",
+			whole != nullptr ? nullptr : json_integer(VALUE_SIZE_MAX),
+			"timeout_ms", CHANNEL_NO_WAIT_MS);
 	free(prefix);
 	free(after);
+	free(whole);
 	return params;
 }
 
 static void
 show_keys(struct site *site, struct evhttp_request *request)
 {
-	json_t *params = read_query(
-		evhttp_uri_get_query(evhttp_request_get_evhttp_uri(request)));
+	json_t *params =
+		read_query(evhttp_uri_get_query(evhttp_request_get_evhttp_uri(request)),
+			site->settings->has_values);
 
 	if (params == NULL) {
 		refuse_keys(request, 400,
 			"invalid query: expected prefix=P&after=K, each at most once");
 		return;
 	}
-	if (site->settings->has_values)
-		json_object_set_new(params, "value_max", json_integer(VALUE_SIZE_MAX));
-	else
-		json_object_set_new(params, "keys_only", json_true());
 	ask(site, request,
 		(struct query){
 			.method = "kv.list", .params = params, .tell = tell_keys});

@@ -271,8 +271,10 @@ tell_item(struct call *call, const struct item *item, const char *notification)
 	else
 		reply_open(call->reply, NULL, '{');
 	item_write(&told, keys_only, call->now, call->reply);
-	if (is_cut)
+	if (is_cut) {
 		reply_bool(call->reply, "cut", true);
+		reply_uint(call->reply, "size", item->value.len);
+	}
 	if (notification != NULL)
 		call_end(call);
 	else

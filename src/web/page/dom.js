@@ -20,6 +20,22 @@ export function setText(node, text) {
 		node.textContent = text;
 }
 
+// Spaces at the ends, and other characters that have no shape. Between lines, a line feed has one.
+const INVISIBLE = /(^ +|(?<! ) +$|[[\p{C}\p{Z}\p{DI}]--[ ]]+)/v;
+const INVISIBLE_IN_LINES = /((?<! ) +(?=\n|$)|\n$|[[\p{C}\p{Z}\p{DI}]--[ \n]]+)/v;
+const ESCAPES = {' ': ' ', '\t': '\\t', '\n': '\\n', '\r': '\\r'};
+
+const escaped = char => ESCAPES[char] ?? `\\u{${char.codePointAt(0).toString(16)}}`;
+
+// Returns nodes that show every character of a text; what is invisible is marked.
+export function visible(text, hasLines = false) {
+	const nodes = document.createDocumentFragment();
+
+	text.split(hasLines ? INVISIBLE_IN_LINES : INVISIBLE).forEach((part, i) =>
+		nodes.append(i % 2 === 0 ? part : element('mark', '', Array.from(part, escaped).join(''))));
+	return nodes;
+}
+
 // Marks a section whose data may be old.
 export const setStale = (id, isStale) => byId(id).classList.toggle('stale', isStale);
 

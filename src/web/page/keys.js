@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 // Keys and values by prefix, with what is below a slash as one row. The prefix is in the
 // fragment of the address, after "#/", so it can be linked.
-import {byId, element, keptList, setStale, setText} from './dom.js';
-import {count, exactTime, size} from './format.js';
+import {byId, element, keptList, setStale, setText, visible} from './dom.js';
+import {count, exactTime} from './format.js';
 
 // What is read at first, and for each "Show more".
 const ROW_COUNT = 100;
@@ -55,7 +55,7 @@ function prefixOfPage() {
 }
 
 function link(start, text) {
-	const node = element('a', 'key', text);
+	const node = element('a', 'key', visible(text));
 
 	node.href = address(start);
 	return node;
@@ -73,45 +73,44 @@ function makeRow({folder}) {
 	const cells = [element('th'), element('td', 'value'), element('td', 'written')];
 
 	row.setAttribute('role', 'row');
+	row.tabIndex = -1;
 	cells.forEach((cell, i) => cell.setAttribute('role', i === 0 ? 'rowheader' : 'cell'));
 	cells[0].scope = 'row';
 	row.append(...cells);
 	return row;
 }
 
-function bytesText(base64, isCut) {
-	const bytes = Array.from(atob(base64), char => char.charCodeAt(0));
-	const hex = bytes.map(byte => byte.toString(16).padStart(2, '0')).join(' ');
+// Returns a line for a long or binary value, all that was read of it, and its size in bytes.
+function foldedTexts({value, value_b64: base64}) {
+	if (base64 === undefined)
+		return [value.slice(0, 2 * SHORT_LENGTH), value, new Blob([value]).size];
 
-	return [`${isCut ? 'more than ' : ''}${size(bytes.length)} of binary data`, hex];
-}
+	const hex = Array.from(atob(base64), char => char.charCodeAt(0).toString(16).padStart(2, '0'));
 
-// A line for the value and, if that is not all, the whole of it.
-function valueTexts({value, value_b64: base64, cut}) {
-	if (base64 !== undefined)
-		return bytesText(base64, cut);
-	if (value.length <= SHORT_LENGTH && !value.includes('\n'))
-		return [value];
-	return [value.slice(0, 2 * SHORT_LENGTH), cut ? `${value} …` : value];
+	return ['of binary data', hex.join(' '), hex.length];
 }
 
 function showValue(cell, item) {
-	const [line, whole] = valueTexts(item);
-
-	if (whole === undefined) {
-		cell.replaceChildren(line);
+	if (item.value?.length <= SHORT_LENGTH && !item.value.includes('\n')) {
+		cell.replaceChildren(visible(item.value));
 		return;
 	}
+
+	const [line, text, byteCount] = foldedTexts(item);
+	// A daemon of 0.7 does not give the size of a value that it has cut.
+	const amount = (item.cut && !item.size ? 'over ' : '') + count(item.size ?? byteCount, 'byte');
+
 	if (cell.firstChild?.nodeName !== 'DETAILS') {
 		cell.replaceChildren(element('details', '', element('summary'), element('pre')));
 		cell.firstChild.open = item.key === prefix;
 	}
-	setText(cell.firstChild.firstChild, line);
-	setText(cell.firstChild.lastChild, whole);
+	cell.querySelector('summary').replaceChildren(element('span', 'size', amount), ' ', visible(line));
+	cell.querySelector('pre').replaceChildren(visible(text, true),
+		item.cut ? element('p', '', '… ', link(item.key, 'Show the whole value')) : '');
 }
 
 function showItem([name, value, written], item) {
-	setText(name, localName(item.key));
+	name.replaceChildren(visible(localName(item.key)));
 	value.classList.toggle('empty', item.value === '');
 	value.classList.toggle('binary', item.value_b64 !== undefined);
 	if (!('modified' in item)) {
@@ -133,8 +132,7 @@ function updateRow(row, item) {
 		if (!name.firstChild)
 			name.append(link(item.folder, item.folder === '@' ? '@ node facts'
 				: localName(item.folder)));
-		setText(value, item.isCut ? `${item.count}+ keys`
-			: count(item.count, 'key'));
+		setText(value, item.isCut ? '' : count(item.count, 'key'));
 	} else if (row.dataset.state !== state) {
 		row.dataset.state = state;
 		showItem(row.cells, item);
@@ -167,8 +165,8 @@ const isFolded = row =>
 	MIXED.test(prefix) && !row.hasUserKey && !(row.isCut && MIXED.test(row.folder));
 const unfolded = rows => rows.filter(row => !isFolded(row));
 
-async function ask(after, signal) {
-	const answer = await fetch(`keys?${new URLSearchParams({prefix, after})}`,
+async function ask(query, signal) {
+	const answer = await fetch(`keys?${new URLSearchParams({prefix, ...query})}`,
 		{signal: AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)])});
 	const result = await answer.json();
 
@@ -184,8 +182,11 @@ async function readRows(signal) {
 	let after = '';
 
 	for (let i = 0; i < steps * REQUEST_COUNT && unfolded(rows).length < steps * ROW_COUNT; i++) {
-		const {items, next} = await ask(after, signal);
+		const {items, next} = await ask({after}, signal);
 
+		// The key that the address names is shown whole.
+		if (items[0]?.cut && items[0].key === prefix)
+			items.splice(0, 1, ...(await ask({whole: 1}, signal)).items);
 		items.forEach(item => addItem(rows, item));
 		if (next === undefined)
 			return [rows, false];
@@ -199,9 +200,14 @@ async function readRows(signal) {
 }
 
 function show(rows, hasMore, text) {
+	const shownCount = byId('keys-rows').rows.length;
+
 	showRows(unfolded(rows));
 	showInternalRows(rows.filter(isFolded));
 	byId('keys-internal').hidden = !rows.some(isFolded);
+	// The button would take the focus with it, so that goes to the first new row.
+	if (!hasMore && document.activeElement === more)
+		(byId('keys-rows').rows[shownCount] ?? input).focus();
 	more.hidden = !hasMore;
 	setText(note, text);
 	note.hidden = text === '';

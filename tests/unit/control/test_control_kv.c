@@ -433,6 +433,8 @@ START_TEST(a_list_can_cut_long_values)
 
 		ck_assert_str_eq(text_at(item, "value"), shown[i]);
 		ck_assert_int_eq(json_is_true(json_object_get(item, "cut")), i > 0);
+		ck_assert_int_eq(json_integer_value(json_object_get(item, "size")),
+			i > 0 ? 4 : 0);
 	}
 	json_decref(page);
 }
