@@ -32,6 +32,7 @@ const showRows = keptList(byId('keys-rows'), makeRow, updateRow);
 const showInternalRows = keptList(byId('keys-internal-rows'), makeRow, updateRow);
 
 let prefix = prefixOfPage();
+let isLinked = prefix !== ''; // until the page has scrolled here
 let steps = 1;
 let reading = null; // an AbortController, or null when nothing is being read
 let tookMs = 0;
@@ -101,12 +102,13 @@ function showValue(cell, item) {
 	const amount = (item.cut && !item.size ? 'over ' : '') + count(item.size ?? byteCount, 'byte');
 
 	if (cell.firstChild?.nodeName !== 'DETAILS') {
-		cell.replaceChildren(element('details', '', element('summary'), element('pre')));
+		cell.replaceChildren(element('details', '', element('summary'),
+			link(item.key, 'Show the whole value'), element('pre')));
 		cell.firstChild.open = item.key === prefix;
 	}
 	cell.querySelector('summary').replaceChildren(element('span', 'size', amount), ' ', visible(line));
-	cell.querySelector('pre').replaceChildren(visible(text, true),
-		item.cut ? element('p', '', '… ', link(item.key, 'Show the whole value')) : '');
+	cell.querySelector('pre').replaceChildren(visible(text, true), item.cut ? ' …' : '');
+	cell.querySelector('a').hidden = !item.cut;
 }
 
 function showItem([name, value, written], item) {
@@ -119,7 +121,7 @@ function showItem([name, value, written], item) {
 	}
 	showValue(value, item);
 	written.replaceChildren(element('time', '', exactTime(new Date(item.modified))),
-		element('span', '', item.origin));
+		` ${item.origin}`);
 	if (item.expires)
 		written.append(element('span', '', `expires ${exactTime(new Date(item.expires))}`));
 }
@@ -165,9 +167,10 @@ const isFolded = row =>
 	MIXED.test(prefix) && !row.hasUserKey && !(row.isCut && MIXED.test(row.folder));
 const unfolded = rows => rows.filter(row => !isFolded(row));
 
+// With the cache, a browser makes equal requests of several tabs wait for each other.
 async function ask(query, signal) {
 	const answer = await fetch(`keys?${new URLSearchParams({prefix, ...query})}`,
-		{signal: AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)])});
+		{cache: 'no-store', signal: AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)])});
 	const result = await answer.json();
 
 	if (!answer.ok)
@@ -243,6 +246,7 @@ async function read() {
 	}
 	setStale('keys', false);
 	reading = null;
+	revealKeys();
 	refresh();
 }
 
@@ -273,6 +277,14 @@ function select(start) {
 	show([], false, '');
 	setStale('keys', true);
 	read();
+}
+
+// A link with a prefix leads here, once the page has its height.
+export function revealKeys() {
+	if (isLinked && reading === null && !byId('main').hidden) {
+		isLinked = false;
+		byId('keys').scrollIntoView();
+	}
 }
 
 // Without a key, any may have changed.

@@ -3,7 +3,7 @@
 import {byId, element, keptList, setStale, setText} from './dom.js';
 import {showFigures} from './figures.js';
 import {count, exactTime} from './format.js';
-import {keyChanged, pollKeys, startKeys} from './keys.js';
+import {keyChanged, pollKeys, revealKeys, startKeys} from './keys.js';
 import {showMembers, showVoters} from './members.js';
 import {noteLiveHosts, showReleases, startReleases} from './releases.js';
 import {showServices, startServices} from './services.js';
@@ -109,13 +109,10 @@ const HANDLERS = {
 			showStatus(status);
 	},
 	members(members) {
-		const isLinkToKeys = byId('main').hidden && byId('keys-prefix').value !== '';
-
 		byId('main').hidden = false;
 		showMembers(members);
 		noteLiveHosts(members);
-		if (isLinkToKeys)
-			byId('keys').scrollIntoView();
+		revealKeys();
 	},
 	change(change) {
 		addChange(change);

@@ -69,7 +69,8 @@ async function connect() {
 	follow(id);
 	own = new AbortController();
 
-	const response = await fetch('events', {signal: own.signal}).catch(() => null);
+	const response = await fetch('events', {signal: own.signal, cache: 'no-store'})
+		.catch(() => null);
 
 	if (response?.ok) {
 		await readEvents(id, response);
