@@ -119,6 +119,39 @@ START_TEST(an_event_is_a_name_and_a_line)
 }
 END_TEST
 
+START_TEST(a_new_page_gets_no_old_state)
+{
+	char text[4096];
+
+	pages_publish(&pages, TOPIC_STATUS, json_object());
+	pages_publish(&pages, TOPIC_SERVICES, json_object());
+	close(browser);
+	ck_assert(loop_until(base, is_closed));
+	browser = connect_browser();
+	ck_assert(loop_until(base, is_shown));
+	read_all(text);
+	ck_assert_ptr_nonnull(strstr(text, "event: services"));
+	ck_assert_ptr_null(strstr(text, "event: status"));
+}
+END_TEST
+
+START_TEST(events_have_hashes_only_with_values)
+{
+	char text[4096];
+
+	read_all(text);
+	pages.has_values = _i == 1;
+	pages_publish(&pages, TOPIC_STATUS, json_pack("{ss}", "fingerprint", "f"));
+	pages_publish(&pages, TOPIC_CHANGE, json_pack("{ss}", "version", "c"));
+	pages_publish(&pages, TOPIC_REACH, json_pack("{ss}", "version", "r"));
+	read_all(text);
+	ck_assert_ptr_nonnull(strstr(text, "event: status"));
+	ck_assert_int_eq(strstr(text, "\"f\"") != nullptr, pages.has_values);
+	ck_assert_int_eq(strstr(text, "\"c\"") != nullptr, pages.has_values);
+	ck_assert_int_eq(strstr(text, "\"r\"") != nullptr, pages.has_values);
+}
+END_TEST
+
 #define LONG_SIZE 50000
 
 static char *
@@ -211,6 +244,8 @@ main(void)
 
 	tcase_add_checked_fixture(tcase, set_up, tear_down);
 	tcase_add_test(tcase, an_event_is_a_name_and_a_line);
+	tcase_add_test(tcase, a_new_page_gets_no_old_state);
+	tcase_add_loop_test(tcase, events_have_hashes_only_with_values, 0, 2);
 	tcase_add_test(tcase, a_slow_page_gets_fewer_states);
 	tcase_add_test(tcase, one_long_state_is_no_reason_to_close);
 	tcase_add_test(tcase, a_page_that_does_not_read_is_closed);
