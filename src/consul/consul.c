@@ -74,10 +74,13 @@ choose_first_index(const struct options *options)
 static int
 run(struct options *options)
 {
+	if (!http_program_check_socket(
+		    options->settings.socket_path, !options->has_socket))
+		return 2;
+
 	struct event_base *base = new_batching_base();
 	int descriptor_count = claim_descriptors();
 
-	http_program_check_socket(options->settings.socket_path, !options->has_socket);
 	http_program_check_hosts(options->settings.hosts, options->settings.host_count);
 
 	/* The other connections stay available to requests that do not wait. */

@@ -50,21 +50,24 @@ is_in_same_directory(const char *a, const char *b)
 	return directory_len(b) == len && strncmp(a, b, len) == 0;
 }
 
-void
+bool
 http_program_check_socket(const char *path, bool is_default)
 {
 	const char *variable = getenv("RUMOR_SOCKET");
 	struct stat status;
 
 	if (is_default && variable != NULL && variable[0] != '\0' &&
-		!is_in_same_directory(variable, path))
-		log_message(LOG_WARNING,
-			"ignoring RUMOR_SOCKET and using %s; to use that daemon, add "
-			"--socket %s",
-			path, variable);
-	else if (stat(path, &status) == 0 && !S_ISSOCK(status.st_mode))
+		!is_in_same_directory(variable, path)) {
+		log_message(LOG_ERR,
+			"RUMOR_SOCKET names another daemon than the default; choose "
+			"--socket %s or --socket %s",
+			variable, path);
+		return false;
+	}
+	if (stat(path, &status) == 0 && !S_ISSOCK(status.st_mode))
 		log_message(LOG_WARNING,
 			"%s is not a socket; give rumord's socket with --socket", path);
+	return true;
 }
 
 void

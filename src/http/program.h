@@ -9,9 +9,9 @@
  * the work of an init process if this is one. */
 void http_program_init(void);
 
-/* Warns if the daemon's socket is another kind of file, or is the default although
- * RUMOR_SOCKET names another daemon's. */
-void http_program_check_socket(const char *path, bool is_default);
+/* Logs an error and returns false if the daemon's socket is the default although
+ * RUMOR_SOCKET names another daemon's. Warns if it is another kind of file. */
+bool http_program_check_socket(const char *path, bool is_default);
 
 /* Warns of each argument of --host that is not a bare name. */
 void http_program_check_hosts(const char *const *names, size_t count);

@@ -31,6 +31,9 @@ warn_of_strangers(const struct options *options)
 static int
 run(const struct options *options)
 {
+	if (!http_program_check_socket(options->site.socket_path, !options->has_socket))
+		return 2;
+
 	struct event_base *base = event_base_new();
 	struct site *site = site_new(base, &options->site);
 	const struct http_settings settings = {
@@ -41,7 +44,6 @@ run(const struct options *options)
 	};
 	int status;
 
-	http_program_check_socket(options->site.socket_path, !options->has_socket);
 	http_program_check_hosts(options->site.hosts, options->site.host_count);
 	warn_of_strangers(options);
 	status = http_program_serve(base, &settings, options->listen);
