@@ -5,7 +5,6 @@
 #include <string.h>
 #include <strings.h>
 #include <sys/stat.h>
-#include <syslog.h>
 
 #include <event2/http.h>
 
@@ -14,7 +13,6 @@
 #include "base/text.h"
 #include "consul/query.h"
 #include "http/target.h"
-#include "os/log.h"
 #include "os/text_file.h"
 
 #define FILE_SIZE_MAX 4096
@@ -35,16 +33,13 @@ token_parse(char *text)
 	return mem_format("%.*s", (int)(end - start), start);
 }
 
-static void
-warn_if_public(const char *path)
+static bool
+is_public(const char *path)
 {
 	struct stat status;
 
-	if (stat(path, &status) == 0 && S_ISREG(status.st_mode) &&
-		(status.st_mode & S_IROTH) != 0)
-		log_message(LOG_WARNING,
-			"every user can read the token in %s; run chmod o-r on it",
-			path);
+	return stat(path, &status) == 0 && S_ISREG(status.st_mode) &&
+	       (status.st_mode & S_IROTH) != 0;
 }
 
 char *
@@ -62,9 +57,13 @@ token_read(const char *path, char **ret_token)
 			"invalid token in %s: expected one line of printable "
 			"ASCII without spaces",
 			path);
+	} else if (is_public(path)) {
+		error = mem_format("every user can read the token in %s; replace it, "
+				   "and run: chmod o= %s",
+			path, path);
+		free(token);
 	} else {
 		*ret_token = token;
-		warn_if_public(path);
 	}
 	text_fini(&text);
 	return error;
