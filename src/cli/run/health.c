@@ -33,7 +33,7 @@ health_read_options(const struct invocation *invocation, const char *service,
 		return report_usage(invocation, "--check: the command is empty");
 	for (size_t i = 0; i < countof(options); i++)
 		if (checks == NULL && invocation_has(invocation, options[i].name))
-			report_note("warning: --%s has no effect without --check",
+			return report_usage(invocation, "--%s requires --check COMMAND",
 				options[i].name);
 	*ret_settings = (struct health_settings){
 		.service = service,

@@ -10,6 +10,7 @@
 #include "cli/commands/wait.h"
 #include "cli/run/daemon.h"
 #include "cli/run/loop.h"
+#include "cli/run/prefix.h"
 #include "client/rumor.h"
 #include "format/field.h"
 #include "os/option.h"
@@ -193,6 +194,26 @@ judge_dead_node(const struct target *target)
 		target->node);
 }
 
+/* A misspelled name would leave the service in use. */
+static enum rumor_result
+check_service(const struct target *target)
+{
+	if (target->name == NULL || invocation_has(target->invocation, "force"))
+		return RUMOR_OK;
+
+	char *prefix = mem_format(SERVICE_ROOT "%s/", target->name);
+	enum rumor_result result = prefix_probe(target->invocation->rumor, prefix);
+
+	free(prefix);
+	if (result == RUMOR_NEGATIVE)
+		return report_usage(target->invocation,
+			"no host has registered %s; see rumor service list --all, or "
+			"add --force to disable it before it starts",
+			target->name);
+	return result == RUMOR_OK ? RUMOR_OK
+				  : report_failure(target->invocation, result, NULL);
+}
+
 static enum rumor_result
 store_maintenance(struct target *target)
 {
@@ -205,8 +226,7 @@ store_maintenance(struct target *target)
 	if (target->name == NULL)
 		return write_copies(target, reason);
 	if (count_of(target, REGISTRY_ENTRY) + count_of(target, REGISTRY_STATUS) == 0)
-		report_note(
-			"warning: %s is not registered on %s; it will start disabled",
+		report_note("%s is not registered on %s; it will start disabled",
 			target->name, target->node);
 	return RUMOR_OK;
 }
@@ -217,6 +237,8 @@ disable(struct target *target)
 	json_auto_t *states = json_object();
 	enum rumor_result result = check_node(target);
 
+	if (result == RUMOR_OK)
+		result = check_service(target);
 	if (result == RUMOR_OK)
 		result = store_maintenance(target);
 	if (result == RUMOR_OK)
@@ -364,6 +386,7 @@ run(struct invocation *invocation)
 static const struct option_entry disable_options[] = {
 	TARGET_OPTIONS,
 	{"message", "TEXT", "give the reason", .letter = 'm', .param = "message"},
+	{.name = "force", .summary = "even if no host has registered SERVICE"},
 	{0},
 };
 
