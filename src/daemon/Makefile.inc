@@ -23,6 +23,7 @@ libdaemon_la_SOURCES = \
 	%D%/keyring/rejoin_files.c %D%/keyring/rejoin_files.h \
 	%D%/loop/driver.c %D%/loop/driver.h %D%/loop/notices.c %D%/loop/notices.h \
 	%D%/loop/quorum_log.c %D%/loop/quorum_log.h %D%/loop/turns.c %D%/loop/turns.h \
+	%D%/loop/renaming.c %D%/loop/renaming.h \
 	%D%/process/daemon_user.c %D%/process/daemon_user.h \
 	%D%/process/descriptors.c %D%/process/descriptors.h \
 	%D%/process/handover.c %D%/process/handover.h %D%/process/memory.c %D%/process/memory.h \

@@ -19,6 +19,7 @@
 #include "storage/storage.h"
 
 #define IDENTITY_KEY "identity"
+#define FORMER_NAME_KEY "former-name"
 #define CLUSTER_KEY "cluster"
 #define CLOCK_KEY "clock"
 #define STATE_ID_KEY "state-id"
@@ -69,6 +70,9 @@ own_rows_put(struct persistence *persistence)
 	clock.boot_ms = persistence->now.mono_us / MS_US;
 	clock.up_ms = node_up_ms(persistence->node);
 	put_own(persistence, IDENTITY_KEY, writer_bytes(&writer));
+	if (persistence->has_former_name)
+		put_own(persistence, FORMER_NAME_KEY,
+			bytes_of_string(persistence->former_name));
 	put_own(persistence, CLUSTER_KEY,
 		bytes_of_string(persistence->conf->settings.cluster));
 	put_own(persistence, CLOCK_KEY, bytes_of(&clock, sizeof(clock)));
@@ -225,6 +229,8 @@ own_rows_read(struct persistence *persistence, char reason[STORAGE_REASON_SIZE])
 	uint8_t name[NODE_NAME_LEN_MAX];
 	struct writer cluster = writer_of(name, sizeof(name));
 	struct writer state_id = writer_of(persistence->state_id, NODE_ID_SIZE);
+	struct writer former =
+		writer_of((uint8_t *)persistence->former_name, NODE_NAME_LEN_MAX);
 	uint64_t provisional_ms = 0;
 	enum err err = ERR_OK;
 	struct row row;
@@ -232,6 +238,8 @@ own_rows_read(struct persistence *persistence, char reason[STORAGE_REASON_SIZE])
 	while (err == ERR_OK && storage_next(persistence->storage, KEPT_OWN, &row))
 		if (bytes_equal(row.key, bytes_of_string(IDENTITY_KEY)))
 			err = read_identity(persistence, row.value);
+		else if (bytes_equal(row.key, bytes_of_string(FORMER_NAME_KEY)))
+			write_raw(&former, row.value);
 		else if (bytes_equal(row.key, bytes_of_string(CLOCK_KEY)))
 			err = read_clock(persistence, row.value);
 		else if (bytes_equal(row.key, bytes_of_string(INIT_KEY)))
@@ -248,6 +256,7 @@ own_rows_read(struct persistence *persistence, char reason[STORAGE_REASON_SIZE])
 			persistence->lost_writes = PERSISTENCE_ROLLED_BACK_REASON;
 	if (err != ERR_OK || cluster.failed)
 		return own_rows_refuse(persistence, reason);
+	persistence->has_former_name = former.len > 0;
 	persistence->was_provisional = persistence->has_provisional_row &&
 				       provisional_ms == persistence->stale_since_ms;
 	/* Releases 0.1 and 0.2 saved none, and clients use their node id instead. */

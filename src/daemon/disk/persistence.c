@@ -125,6 +125,10 @@ persistence_name(struct persistence *persistence, const char *name)
 		 * they still belong to the first. */
 		if (identity->former == 0)
 			identity->former = short_id_of(identity->id);
+		if (persistence->former_name[0] == '\0')
+			memcpy(persistence->former_name, persistence->name,
+				sizeof(persistence->name));
+		persistence->has_former_name = true;
 		fill_random(identity->id, NODE_ID_SIZE);
 		if (persistence->lost_writes == NULL)
 			persistence->lost_writes = "was saved under another node name";

@@ -41,6 +41,8 @@ struct persistence {
 	struct identity identity;
 	uint8_t state_id[NODE_ID_SIZE];   /* the first node id that the state had */
 	char name[NODE_NAME_LEN_MAX + 1]; /* "" if there was no state */
+	char former_name[NODE_NAME_LEN_MAX + 1]; /* "" once the renaming is done */
+	bool has_former_name;                    /* or had one, so its row is written */
 	struct clock_row clock;
 	enum init_state init;
 	bool was_provisional;

@@ -14,6 +14,7 @@
 #include "base/heap.h"
 #include "base/mem.h"
 #include "daemon/disk/recorder.h"
+#include "daemon/loop/renaming.h"
 #include "gossip/types.h"
 #include "os/clock.h"
 #include "os/log.h"
@@ -149,6 +150,21 @@ perform_all(struct driver *driver)
 		perform(driver, output);
 }
 
+/* Precedes the first read of a client. */
+static void
+finish_renaming(struct driver *driver)
+{
+	char *former = driver->persistence.former_name;
+
+	if (former[0] == '\0' || !control_is_synced(driver->control))
+		return;
+	if (renaming_copy_maintenance(driver->node, former, driver->now)) {
+		former[0] = '\0';
+		driver->persistence.is_due = true;
+	}
+	perform_all(driver);
+}
+
 void
 driver_flush(struct driver *driver)
 {
@@ -162,6 +178,7 @@ driver_flush(struct driver *driver)
 		node_tick(driver->node, driver->now);
 		perform_all(driver);
 	}
+	finish_renaming(driver);
 	/* Before the disk threads wake up, and compete for the processor. */
 	udp_flush(driver->udp);
 	if (driver->wants_flush)
