@@ -8,7 +8,7 @@
 #
 # The load balancer follows the services, and uses them as in `proxy_pass http://web`:
 #
-#     rumor service list --watch --output /run/rumor-services --keep-when-isolated 1h -- \
+#     rumor service list --watch --output /run/rumor-services -- \
 #         nginx-upstream.sh --stdin /etc/nginx/conf.d/upstreams.conf web api
 #
 # Without --stdin, the script asks rumord itself, as in `rumor watch service/web/ -- ...`. Run it
@@ -148,7 +148,10 @@ else
 	# A node that has lost its state, or has yet to sync, does not know all servers.
 	[ "${RUMOR_WITHHELD:-0}" -eq 0 ] || exit 0
 	rumor wait --synced
-	listing=$(for service in "${@-web}"; do rumor service list --allow-empty "$service" || exit; done)
+	# Unlike a file, a printed list keeps the instances behind a blocked port only on request.
+	listing=$(for service in "${@-web}"; do
+		rumor service list --allow-empty --keep-when-isolated 1h "$service" || exit
+	done)
 fi
 
 # Next to the file, so that mv is atomic; hidden, so that no `include` matches it.

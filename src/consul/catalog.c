@@ -62,7 +62,7 @@ void
 catalog_delete_key(struct catalog *catalog, const char *key)
 {
 	isolation_note_removal(
-		&catalog->isolation, key, json_object_get(catalog->items, key));
+		&catalog->isolation, json_object_get(catalog->items, key));
 	json_object_del(catalog->items, key);
 }
 
@@ -151,7 +151,7 @@ list_instances(const struct catalog *catalog, const json_t *member_states)
 {
 	json_auto_t *items = json_copy(catalog->items);
 
-	isolation_add_kept(items, catalog->isolation.kept, catalog->items);
+	json_object_update(items, catalog->isolation.kept);
 	return registry_instances(items, member_states);
 }
 
@@ -293,8 +293,8 @@ replace_groups(struct catalog_groups *groups, json_t *by_name, uint64_t index)
 	return has_changed;
 }
 
-const char *
-catalog_publish(struct catalog *catalog, uint64_t mono_ms)
+void
+catalog_publish(struct catalog *catalog)
 {
 	uint64_t index = catalog->index + 1;
 	json_auto_t *members = sort_members(catalog->members);
@@ -302,7 +302,6 @@ catalog_publish(struct catalog *catalog, uint64_t mono_ms)
 
 	member_states_add(states, members);
 
-	const char *message = isolation_update(&catalog->isolation, states, mono_ms);
 	json_auto_t *instances = list_instances(catalog, states);
 
 	replace_nodes(catalog, list_nodes(members), index);
@@ -310,7 +309,6 @@ catalog_publish(struct catalog *catalog, uint64_t mono_ms)
 	if (replace_groups(&catalog->services, group_by(instances, "name"), index))
 		catalog->index = index;
 	replace_groups(&catalog->by_node, group_by(instances, "node"), index);
-	return message;
 }
 
 /* --- reading --- */

@@ -56,9 +56,8 @@ void catalog_delete_key(struct catalog *catalog, const char *key);
 void catalog_set_member(struct catalog *catalog, const json_t *member);
 void catalog_delete_member(struct catalog *catalog, const json_t *member);
 
-/* Returns a message for the log, or NULL. Call it again at `isolation.due_ms`, unless
- * that is 0. */
-const char *catalog_publish(struct catalog *catalog, uint64_t mono_ms);
+/* Uses the entries that `isolation` has last kept. */
+void catalog_publish(struct catalog *catalog);
 
 /* Returns the array of a service's instances, or NULL. Names ignore case. */
 const json_t *catalog_instances(const struct catalog *catalog, const char *name);

@@ -74,13 +74,13 @@ feed_end_renewal(struct feed *feed, const char *key,
 static void
 publish(struct feed *feed)
 {
-	uint64_t now_ms = clock_boot_ms();
-
 	if (!subscription_is_listed(&feed->services))
 		return;
+	catalog_publish(&feed->catalog);
 
-	const char *message = catalog_publish(&feed->catalog, now_ms);
+	const char *message = isolation_describe_change(&feed->catalog.isolation);
 	uint64_t due_ms = feed->catalog.isolation.due_ms;
+	uint64_t now_ms = clock_boot_ms();
 
 	if (message != NULL)
 		log_message(LOG_WARNING, "%s", message);
@@ -91,28 +91,34 @@ publish(struct feed *feed)
 	feed->listener.on_catalog(feed->listener.context);
 }
 
+/* Keeping an instance depends on a list that is newer than its removal. */
 static void
-on_reach(void *context, const struct rumor_response *response)
+on_member_list(void *context, const struct rumor_response *response)
 {
 	struct feed *feed = context;
+	struct catalog *catalog = &feed->catalog;
 
-	if (response->result == RUMOR_OK)
-		isolation_note_status(&feed->catalog.isolation, response->object);
-	publish(feed);
+	if (response->result != RUMOR_OK) {
+		schedule(feed->publish, TICK_US);
+	} else if (subscription_is_listed(&feed->services)) {
+		isolation_update(&catalog->isolation, catalog->items, response->object,
+			clock_boot_ms());
+		publish(feed);
+	}
 }
 
-/* Keeping an instance depends on a status that is newer than its removal. */
 static void
 on_publish(evutil_socket_t, short, void *context)
 {
 	struct feed *feed = context;
 	const struct rumor_request request = {
-		.method = "cluster.status", .handler = on_reach, .context = feed};
+		.method = "member.list", .handler = on_member_list, .context = feed};
 
 	feed->is_publish_due = false;
-	if (feed->catalog.isolation.keep_ms == 0 ||
-		rumor_call_async(feed->services.rumor, &request, NULL) != RUMOR_OK)
+	if (isolation_is_idle(&feed->catalog.isolation))
 		publish(feed);
+	else if (rumor_call_async(feed->services.rumor, &request, NULL) != RUMOR_OK)
+		schedule(feed->publish, TICK_US);
 }
 
 static void
@@ -136,6 +142,8 @@ on_service(void *context, const struct rumor_change *change)
 			bytes_of(change->value, change->value_len));
 	else if (change->kind == RUMOR_GONE)
 		catalog_delete_key(&feed->catalog, change->key);
+	else
+		isolation_note_restart(&feed->catalog.isolation);
 	if (problem != NULL)
 		log_message(LOG_WARNING, "skipping %s: %s", change->key, problem);
 	note_catalog_change(feed, change);

@@ -14,6 +14,7 @@
 #include "http/internal_key.h"
 #include "os/option.h"
 #include "service/format/instance.h"
+#include "service/format/isolation.h"
 
 #define PORT 8500
 #define LISTEN "127.0.0.1:8500"
@@ -35,7 +36,7 @@ static const struct option_entry table[] = {
 	{"require-token", NULL, "require the token for reads too", .letter = 'T'},
 	{"plain-writes", NULL, "write without a quorum, and refuse cas", .letter = 'p'},
 	{"weak-consistent", NULL, "accept 'consistent' on listings", .letter = 'c'},
-	{"keep-when-isolated", "TIME", "keep instances while no member is reachable", .letter = 'k'},
+	{"keep-when-isolated", "TIME", "keep the last instances of dead nodes (1h)", .letter = 'k'},
 	{"help", NULL, "show this help and exit", .letter = 'h'},
 	{"version", NULL, "show the version and exit", .letter = 'V'},
 	{0},
@@ -120,9 +121,9 @@ check_root(const struct consul_settings *settings)
 static char *
 read_keep_time(struct options *options)
 {
-	const struct units_range range = {UNITS_SECONDS, "1ms", "365d"};
+	const struct units_range range = {UNITS_SECONDS, "0s", "365d"};
 	char reason[UNITS_REASON_SIZE];
-	uint64_t keep_us = 0;
+	uint64_t keep_us = ISOLATION_KEEP_MS * MS_US;
 
 	if (options->keep_time != NULL &&
 		units_parse(&range, options->keep_time, &keep_us, reason) != ERR_OK)

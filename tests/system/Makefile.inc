@@ -160,7 +160,8 @@ LONG_SYSTEM_TESTS = \
 	tests/system/wait.test
 
 # The tests of the parts that configure can omit. The tarball has them in any case.
-SHORT_CONSUL_TESTS = tests/system/consul.test tests/system/consul-limits.test
+SHORT_CONSUL_TESTS = tests/system/consul.test tests/system/consul-limits.test \
+	tests/system/last-instances.test
 LONG_WEB_TESTS = tests/system/monitoring.test tests/system/page.test tests/system/web.test
 EXTRA_DIST += $(SHORT_CONSUL_TESTS) $(LONG_WEB_TESTS) tests/hosts/consul.test \
 	tests/system/minimal.test tests/system/old-state.test

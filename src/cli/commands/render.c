@@ -29,6 +29,7 @@
 #include "client/rumor.h"
 #include "format/field.h"
 #include "os/option.h"
+#include "service/listing/listing.h"
 #include "service/listing/listing_watch.h"
 
 #define OUTPUT_SIZE_MAX ((size_t)64 << 20)
@@ -224,14 +225,21 @@ static enum rumor_result
 update_services(struct render *render)
 {
 	struct updater *updater = &render->updater;
-	enum rumor_result result = listing_watch_update(&render->services.watch);
+	const struct listing *listing = &render->services.listing;
+	enum rumor_result result = services_update(
+		&render->services, applier_ledger(updater->applier)->source);
 
-	updater->wake_ms = render->services.watch.isolation.due_ms;
+	updater->wake_ms = listing->isolation.due_ms;
 	if (result == RUMOR_OK)
-		return RUMOR_OK;
+		return invocation_has(render->invocation, "once")
+			       ? listing_check_reach(listing, render->invocation)
+			       : RUMOR_OK;
 	if (result == RUMOR_DENIED && !render->is_running)
 		supervisor_stop(&updater->supervisor, result);
 	updater->batch.due_ms = loop_now() + MEMBERS_RETRY_MS;
+	/* The supervisor reports that the daemon is away. */
+	if (result == RUMOR_UNREACHABLE && render->is_running)
+		return RUMOR_CONFLICT;
 	return report_failure(render->invocation, result, "cannot list the members");
 }
 

@@ -66,11 +66,11 @@ set_prefixes(struct services *services, const struct invocation *invocation)
 
 /* --- the saved entries --- */
 
-/* They count as just removed, so they are kept only if the node proves isolated. */
 static void
-recall_entries(struct services *services)
+recall_entries(struct services *services, const char *source)
 {
-	struct isolation *isolation = &services->watch.isolation;
+	const json_t *status = supervisor_info(services->watch.supervisor).status;
+	bool is_state_lost = source != nullptr && !rumor_state_succeeds(status, source);
 	const char *key;
 	json_t *value;
 
@@ -80,15 +80,25 @@ recall_entries(struct services *services)
 		json_auto_t *instance = instance_from_value(field_text(value, "name"),
 			field_text(value, "node"), value, &problem);
 
-		isolation_note_removal(isolation, key, instance);
+		if (instance != nullptr)
+			isolation_recall(
+				&services->listing.isolation, instance, is_state_lost);
 	}
-	isolation_note_restart(isolation);
+}
+
+enum rumor_result
+services_update(struct services *services, const char *source)
+{
+	if (!services->has_recalled)
+		recall_entries(services, source);
+	services->has_recalled = true;
+	return listing_watch_update(&services->watch);
 }
 
 bool
 services_store(struct services *services, int state_directory)
 {
-	return services->watch.isolation.keep_ms == 0 ||
+	return services->listing.isolation.keep_ms == 0 ||
 	       saved_object_store(&services->entries, state_directory);
 }
 
@@ -97,15 +107,12 @@ services_init(struct services *services, struct supervisor *supervisor,
 	struct batch *batch, int state_directory)
 {
 	*services = (struct services){
-		.listing = {.items = json_object(), .member_states = json_object()},
+		.watch = {&services->listing, supervisor, .batch = batch},
 		.absent = json_object(),
 	};
 	set_prefixes(services, supervisor->invocation);
-	listing_watch_init(&services->watch, &services->listing, supervisor, batch);
-	if (!saved_object_load(&services->entries, state_directory, ENTRIES_FILE))
-		return false;
-	recall_entries(services);
-	return true;
+	listing_init(&services->listing, supervisor->invocation);
+	return saved_object_load(&services->entries, state_directory, ENTRIES_FILE);
 }
 
 void
@@ -114,10 +121,8 @@ services_fini(struct services *services)
 	for (size_t i = 0; i < services->prefix_count; i++)
 		free(services->prefixes[i]);
 	free(services->prefixes);
-	listing_watch_fini(&services->watch);
+	listing_fini(&services->listing);
 	saved_object_fini(&services->entries);
-	json_decref(services->listing.items);
-	json_decref(services->listing.member_states);
 	json_decref(services->absent);
 }
 

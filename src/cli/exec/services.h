@@ -16,8 +16,8 @@
 /*
  * The services of `render --service` and `--all-services`, and their part of the input.
  *
- * With --keep-when-isolated, the entries that the file was made of are saved. A process
- * that starts on an isolated node has no other way to know them.
+ * The entries that the file was made of are saved, so that a new process can keep those
+ * that have no status key.
  */
 struct services {
 	char **prefixes;
@@ -25,7 +25,8 @@ struct services {
 	struct listing listing;
 	struct listing_watch watch;
 	struct saved_object entries;
-	json_t *absent; /* the set of named services that were reported as empty */
+	bool has_recalled; /* those entries */
+	json_t *absent;    /* the set of named services that were reported as empty */
 };
 
 /* clang-format off */
@@ -33,7 +34,7 @@ struct services {
 	{.name = "service", .argument = "SERVICE", .is_repeatable = true, \
 		.summary = "add its passing instances to the input"}, \
 	{.name = "all-services", .summary = "add those of all services"}, \
-	OPTION_KEEP_WHEN_ISOLATED("once")
+	OPTION_KEEP_WHEN_ISOLATED(nullptr)
 /* clang-format on */
 
 bool services_are_wanted(const struct invocation *invocation);
@@ -49,6 +50,10 @@ void services_fini(struct services *services);
 
 /* Returns what to watch: the prefixes, the handler and its context. */
 struct rumor_watch services_watch(struct services *services);
+
+/* Call it before services_format(). `source` is the state that the file was made from,
+ * as in the ledger. Does not report a failure. */
+enum rumor_result services_update(struct services *services, const char *source);
 
 /* Returns the object that maps names to arrays of instances, as text; free() it. Warns
  * when a named service has lost its last instance, or starts without one. */

@@ -18,7 +18,6 @@
 #include "service/format/registry.h"
 #include "service/listing/listing.h"
 #include "service/listing/listing_file.h"
-#include "service/listing/listing_watch.h"
 
 #define FORMATS "text, json, hosts, zone or prometheus"
 #define DOMAIN_DEFAULT "service.internal"
@@ -81,11 +80,9 @@ check_mode(const struct invocation *invocation)
 		return report_usage(invocation, "--watch requires --output FILE");
 	if (!invocation_has(invocation, "watch") &&
 		(has_program || invocation_has(invocation, "debounce") ||
-			invocation_has(invocation, "no-hold") ||
-			invocation_has(invocation, "keep-when-isolated")))
+			invocation_has(invocation, "no-hold")))
 		return report_usage(invocation,
-			"--debounce, --no-hold, --keep-when-isolated and "
-			"-- PROGRAM require --watch");
+			"--debounce, --no-hold and -- PROGRAM require --watch");
 	return service_check_arguments(invocation);
 }
 
@@ -140,21 +137,43 @@ note_idle_maintenance(const struct listing *listing)
 }
 
 static enum rumor_result
+read_listing(struct listing *listing, struct invocation *invocation)
+{
+	struct rumor *rumor = invocation->rumor;
+	enum rumor_result result = RUMOR_OK;
+
+	listing_add_prefixes(listing, rumor);
+	for (size_t i = 0; i < listing->prefix_count && result == RUMOR_OK; i++)
+		result = rumor_list(rumor, listing->prefixes[i], take_item, listing);
+	if (result != RUMOR_OK)
+		return result;
+	if (listing->has_all)
+		return daemon_member_states(rumor, listing->member_states);
+
+	json_auto_t *entries = listing_entries(listing);
+
+	/* The common case needs no list of the members, which can be long. */
+	return invocation->operand_count > 0 && json_object_size(entries) > 0
+		       ? RUMOR_OK
+		       : listing_update_kept(listing, rumor);
+}
+
+static enum rumor_result
 print(struct listing *listing, struct invocation *invocation)
 {
 	enum rumor_result result = daemon_connect(invocation);
 
 	if (result != RUMOR_OK)
 		return result;
-	listing_add_prefixes(listing, invocation->rumor);
-	for (size_t i = 0; i < listing->prefix_count && result == RUMOR_OK; i++)
-		result = rumor_list(
-			invocation->rumor, listing->prefixes[i], take_item, listing);
-	if (result == RUMOR_OK && listing->has_all)
-		result =
-			daemon_member_states(invocation->rumor, listing->member_states);
+	result = read_listing(listing, invocation);
 	if (result != RUMOR_OK)
 		return report_failure(invocation, result, NULL);
+
+	bool lacks_service = json_object_size(listing->isolation.kept) > 0;
+
+	/* Whoever asks whether a service is up must not get a dead instance. */
+	if (!invocation_has(invocation, "keep-when-isolated"))
+		json_object_clear(listing->isolation.kept);
 
 	char *text = listing_render(listing, NULL);
 
@@ -162,8 +181,10 @@ print(struct listing *listing, struct invocation *invocation)
 	free(text);
 	if (listing->has_all && listing->tags == NULL)
 		note_idle_maintenance(listing);
-	if (listing->count > 0)
-		return RUMOR_OK;
+	if (listing->count == 0 || lacks_service)
+		result = listing_check_reach(listing, invocation);
+	if (listing->count > 0 || result != RUMOR_OK)
+		return result;
 	return report_nothing(invocation, "no %s instance of %s%s",
 		listing->has_all ? "registered" : "healthy",
 		invocation->operand_count > 0 ? invocation->operands[0] : "any service",
@@ -189,13 +210,11 @@ run(struct invocation *invocation)
 			       : mem_copy_string(SERVICE_ROOT);
 
 	listing.prefixes[listing.prefix_count++] = prefix;
-	listing.items = json_object();
-	listing.member_states = json_object();
+	listing_init(&listing, invocation);
 	result = invocation_has(invocation, "output")
 			 ? listing_file_run(&listing, invocation)
 			 : print(&listing, invocation);
-	json_decref(listing.member_states);
-	json_decref(listing.items);
+	listing_fini(&listing);
 	free(prefix);
 	return result;
 }

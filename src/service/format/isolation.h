@@ -1,53 +1,55 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <jansson.h>
 
+#include "base/now.h"
+
 /*
- * --keep-when-isolated: decides which entries a listing keeps while this node reaches
- * no other member. These are the entries that went with their dead nodes, from 30 s
- * before the isolation on. An entry that was removed by a live node is never kept. One
- * that is kept stays until 3 s after the isolation, since a node returns before its
+ * --keep-when-isolated. A blocked port looks like the death of the hosts behind it,
+ * whose servers may still work. So a service without an entry keeps those that it lost
+ * last, if they went with their dead nodes. A new process finds them by their status
  * keys.
  *
  * Times are from one monotonic clock.
  */
 struct isolation {
 	uint64_t keep_ms;
-	json_t *kept;    /* the result of the last update: instances by key */
+	json_t *kept;    /* the result of the last update: entries by key */
 	uint64_t due_ms; /* of the next update; 0 if only a change needs one */
+	bool is_cut_off; /* this node reached no majority at the last update */
 
-	json_t *removed;    /* {"instance", "at_ms", "is_kept", "is_lost"} by key */
-	json_t *status;     /* of the node; NULL until it is known */
-	uint64_t start_ms;  /* of the isolation; 0 if there is none */
-	uint64_t end_ms;    /* of keeping; 0 until an entry is kept */
-	uint64_t return_ms; /* when a member was reached again; 0 before that */
+	json_t *removed; /* by key; see isolation.c */
+	bool has_started;
+	bool is_keeping; /* as last described */
 	char message[128];
 };
 
+#define ISOLATION_KEEP_MS (3600 * SECOND_MS)
+
+/* Nothing is kept if `keep_ms` is 0. */
 void isolation_init(struct isolation *isolation, uint64_t keep_ms);
 void isolation_fini(struct isolation *isolation);
 
-/* `item` is what the key had in the registry, or NULL. Only entries count, and none
- * while `keep_ms` is 0. The removal is dated by the next update, which a debounce or a
- * slow program can delay. */
-void isolation_note_removal(struct isolation *isolation, const char *key, json_t *item);
+/* `item` is what a deleted key had in the registry, or NULL. */
+void isolation_note_removal(struct isolation *isolation, json_t *item);
 
-/* The daemon may have restarted, and lost the members with its state. For the removals
- * so far, a node that is unknown from now on counts as dead, and not as forgotten. */
+/* Adds an entry that an earlier process has listed. `is_state_lost` says that the node
+ * may since have lost its members, rather than forgotten them. */
+void isolation_recall(struct isolation *isolation, json_t *entry, bool is_state_lost);
+
+/* The daemon has restarted, so the latest removals need not be deliberate. */
 void isolation_note_restart(struct isolation *isolation);
 
-/* Takes the result of cluster.status. */
-void isolation_note_status(struct isolation *isolation, const json_t *status);
+/* Whether an update would have no effect. */
+bool isolation_is_idle(const struct isolation *isolation);
 
-/* Adds those of `kept`, which may be NULL, that the registry's items do not disable. */
-void isolation_add_kept(json_t *entries, json_t *kept, const json_t *items);
+/* Updates `kept` from the registry's items and a response to member.list that is newer
+ * than the last removal. */
+void isolation_update(struct isolation *isolation, json_t *items,
+	const json_t *response, uint64_t now_ms);
 
-/* Updates `kept`. Returns a message for the log when keeping begins or ends, and
- * otherwise NULL. The status and `member_states` must have been read after the last
- * removal. */
-const char *isolation_update(
-	struct isolation *isolation, json_t *member_states, uint64_t now_ms);
+/* Returns a message for the log if keeping has begun or ended, and otherwise NULL. */
+const char *isolation_describe_change(struct isolation *isolation);

@@ -9,6 +9,7 @@
 #include "base/mem.h"
 #include "cli/args/report.h"
 #include "cli/run/daemon.h"
+#include "cli/run/loop.h"
 #include "client/rumor.h"
 #include "format/field.h"
 #include "service/format/instance.h"
@@ -137,6 +138,24 @@ const struct listing_format listing_formats[] = {
 
 /* --- entries --- */
 
+void
+listing_init(struct listing *listing, const struct invocation *invocation)
+{
+	listing->items = json_object();
+	listing->member_states = json_object();
+	isolation_init(
+		&listing->isolation, invocation_number(invocation, "keep_ms",
+					     listing->has_all ? 0 : ISOLATION_KEEP_MS));
+}
+
+void
+listing_fini(struct listing *listing)
+{
+	json_decref(listing->items);
+	json_decref(listing->member_states);
+	isolation_fini(&listing->isolation);
+}
+
 static bool
 has_tags(const json_t *instance, const json_t *tags)
 {
@@ -149,11 +168,7 @@ has_tags(const json_t *instance, const json_t *tags)
 static bool
 is_selected(const struct listing *listing, const json_t *item)
 {
-	enum registry_kind kind = registry_kind_of(item);
-
-	if (kind == REGISTRY_MAINTENANCE)
-		return true;
-	return (kind == REGISTRY_ENTRY || listing->has_all) &&
+	return registry_kind_of(item) == REGISTRY_MAINTENANCE ||
 	       has_tags(item, listing->tags);
 }
 
@@ -189,14 +204,41 @@ listing_remove(struct listing *listing, const char *key)
 	json_object_del(listing->items, key);
 }
 
+enum rumor_result
+listing_update_kept(struct listing *listing, struct rumor *rumor)
+{
+	json_auto_t *members = nullptr;
+
+	listing->isolation.due_ms = 0;
+	if (isolation_is_idle(&listing->isolation))
+		return RUMOR_OK;
+
+	enum rumor_result result = rumor_call(rumor, "member.list", nullptr, &members);
+
+	if (result == RUMOR_OK)
+		isolation_update(
+			&listing->isolation, listing->items, members, loop_now());
+	return result;
+}
+
+enum rumor_result
+listing_check_reach(const struct listing *listing, const struct invocation *invocation)
+{
+	if (!listing->isolation.is_cut_off ||
+		invocation_has(invocation, "keep-when-isolated"))
+		return RUMOR_OK;
+	return report(RUMOR_TIMEOUT, "this node reaches no majority of its cluster, so "
+				     "it may lack instances; see rumor status, or add "
+				     "--keep-when-isolated 0s to accept that");
+}
+
 json_t *
 listing_entries(const struct listing *listing)
 {
-	json_t *entries = json_object();
+	json_t *entries = json_copy(listing->isolation.kept);
 	const char *key;
 	json_t *item;
 
-	isolation_add_kept(entries, listing->kept, listing->items);
 	json_object_foreach(listing->items, key, item)
 	{
 		if (registry_kind_of(item) == REGISTRY_ENTRY)

@@ -6,7 +6,10 @@
 #include <stdio.h>
 
 #include "base/bytes.h"
+#include "cli/args/invocation.h"
 #include "client/rumor.h"
+#include "os/option.h"
+#include "service/format/isolation.h"
 
 /* The instances that `rumor service list` has selected, and their output formats. */
 
@@ -29,13 +32,22 @@ struct listing {
 	const char *domain;
 	bool has_all; /* also the instances that are not passing, and all states */
 
-	/* These are empty objects at first. */
+	/* listing_init() sets the rest. */
 	json_t *items;         /* by key; see registry_decode() */
 	json_t *member_states; /* by name; only needed for `has_all` */
-
-	json_t *kept; /* further entries by key, or NULL; borrowed */
+	struct isolation isolation;
 	size_t count; /* of the instances that were last rendered */
 };
+
+/* clang-format off */
+#define OPTION_KEEP_WHEN_ISOLATED(excluded) \
+	{"keep-when-isolated", "TIME", "keep the last instances of dead nodes (1h)", \
+		.param = "keep_ms", .kind = OPTION_PAUSE, .excludes = (excluded)}
+/* clang-format on */
+
+/* Reads that option. listing_fini() also accepts a zeroed struct. */
+void listing_init(struct listing *listing, const struct invocation *invocation);
+void listing_fini(struct listing *listing);
 
 /* Adds the prefix of disabled nodes if it is needed, and the access rules allow it. */
 void listing_add_prefixes(struct listing *listing, struct rumor *rumor);
@@ -43,6 +55,15 @@ void listing_add_prefixes(struct listing *listing, struct rumor *rumor);
 /* Replaces the item of a key. Reports and skips an invalid entry. */
 void listing_put(struct listing *listing, const char *key, struct bytes value);
 void listing_remove(struct listing *listing, const char *key);
+
+/* Decides which entries are kept, and reads the members if that needs them. Does not
+ * report a failure. */
+enum rumor_result listing_update_kept(struct listing *listing, struct rumor *rumor);
+
+/* For a command that lists once. Reports RUMOR_TIMEOUT if the last update found this
+ * node cut off, unless --keep-when-isolated says what to list then. */
+enum rumor_result listing_check_reach(
+	const struct listing *listing, const struct invocation *invocation);
 
 /* Returns a new object that maps keys to the entries, including the kept ones. */
 json_t *listing_entries(const struct listing *listing);

@@ -191,6 +191,8 @@ update_file(struct keeper *keeper)
 
 	free(found);
 	if (!is_watching && keeper->listing->count == 0)
+		result = listing_check_reach(keeper->listing, invocation);
+	if (!is_watching && keeper->listing->count == 0 && result == RUMOR_OK)
 		result = report_nothing(invocation,
 			"no instance matches; %s is unchanged (see --allow-empty)",
 			path);
@@ -205,7 +207,7 @@ advance(void *context)
 {
 	struct keeper *keeper = context;
 	struct loop *loop = &keeper->supervisor.loop;
-	const struct isolation *isolation = &keeper->watch.isolation;
+	const struct isolation *isolation = &keeper->listing->isolation;
 
 	/* After the first update, update_file() retries every failure by itself. */
 	if (batch_is_due(&keeper->writes, loop_now()) ||
@@ -251,6 +253,7 @@ listing_file_run(struct listing *listing, struct invocation *invocation)
 		.invocation = invocation,
 		.supervisor = {invocation, &hooks, .context = &keeper,
 			.has_handler = true},
+		.watch = {listing, &keeper.supervisor, .batch = &keeper.writes},
 	};
 	struct rumor_watch watch = {
 		.prefixes = listing->prefixes,
@@ -271,7 +274,6 @@ listing_file_run(struct listing *listing, struct invocation *invocation)
 	keeper.writes.retry_ms = WRITE_RETRY_MS;
 	keeper.runs.retry_ms =
 		invocation_number(invocation, "retry_ms", PROGRAM_RETRY_MS);
-	listing_watch_init(&keeper.watch, listing, &keeper.supervisor, &keeper.writes);
 	listing_add_prefixes(listing, invocation->rumor);
 	watch.prefix_count = listing->prefix_count;
 	result = supervisor_watch(&keeper.supervisor, watch);
@@ -287,7 +289,6 @@ listing_file_run(struct listing *listing, struct invocation *invocation)
 		result = supervisor_run(&keeper.supervisor);
 	}
 	free(keeper.text);
-	listing_watch_fini(&keeper.watch);
 	batch_fini(&keeper.writes);
 	batch_fini(&keeper.runs);
 	supervisor_fini(&keeper.supervisor);

@@ -8,33 +8,18 @@
 #include "cli/args/report.h"
 #include "cli/run/daemon.h"
 #include "cli/run/loop.h"
+#include "service/format/isolation.h"
 
 /* After a daemon restart, the time for local instances to register again. */
 #define RETURN_MS 250
-
-void
-listing_watch_init(struct listing_watch *watch, struct listing *listing,
-	struct supervisor *supervisor, struct batch *batch)
-{
-	*watch = (struct listing_watch){listing, supervisor, .batch = batch};
-	isolation_init(&watch->isolation,
-		invocation_number(supervisor->invocation, "keep_ms", 0));
-	listing->kept = watch->isolation.kept;
-}
-
-void
-listing_watch_fini(struct listing_watch *watch)
-{
-	isolation_fini(&watch->isolation);
-}
 
 /* --- the keys --- */
 
 static void
 remove_item(struct listing_watch *watch, const char *key)
 {
-	isolation_note_removal(
-		&watch->isolation, key, json_object_get(watch->listing->items, key));
+	isolation_note_removal(&watch->listing->isolation,
+		json_object_get(watch->listing->items, key));
 	listing_remove(watch->listing, key);
 }
 
@@ -43,7 +28,7 @@ note_listing(struct listing_watch *watch)
 {
 	if (watch->has_listed) {
 		watch->batch->hold_ms = loop_now() + RETURN_MS;
-		isolation_note_restart(&watch->isolation);
+		isolation_note_restart(&watch->listing->isolation);
 	}
 	watch->has_listed = true;
 }
@@ -65,17 +50,13 @@ listing_watch_take(void *context, const struct rumor_change *change)
 
 /* --- the members --- */
 
-static bool
-needs_members(const struct listing_watch *watch)
-{
-	return watch->listing->has_all || watch->isolation.keep_ms != 0;
-}
-
 static void
-on_member(void *context, const struct rumor_change *change)
+on_member(void *context, const struct rumor_change *)
 {
-	(void)change;
-	batch_note_change(context, loop_now());
+	struct listing_watch *watch = context;
+
+	if (watch->listing->has_all || !isolation_is_idle(&watch->listing->isolation))
+		batch_note_change(watch->batch, loop_now());
 }
 
 enum rumor_result
@@ -84,26 +65,14 @@ listing_watch_follow_members(struct listing_watch *watch)
 	const struct invocation *invocation = watch->supervisor->invocation;
 	const struct rumor_watch members = {.members = true,
 		.handler = on_member,
-		.context = watch->batch,
+		.context = watch,
 		.no_hold = true};
 	enum rumor_result result =
-		needs_members(watch)
+		watch->listing->has_all || watch->listing->isolation.keep_ms != 0
 			? rumor_watch_async(invocation->rumor, &members, NULL)
 			: RUMOR_OK;
 
 	return result == RUMOR_OK ? RUMOR_OK : report_failure(invocation, result, NULL);
-}
-
-static enum rumor_result
-read_status(struct listing_watch *watch)
-{
-	json_auto_t *status = NULL;
-	enum rumor_result result = rumor_call(
-		watch->supervisor->invocation->rumor, "cluster.status", NULL, &status);
-
-	if (result == RUMOR_OK)
-		isolation_note_status(&watch->isolation, status);
-	return result;
 }
 
 /* Asks the daemon, since the watch of the members may lag behind that of the keys.
@@ -124,24 +93,20 @@ read_members(struct listing_watch *watch)
 	json_decref(result == RUMOR_OK ? listing->member_states : states);
 	if (result == RUMOR_OK)
 		listing->member_states = states;
-	return result == RUMOR_OK && watch->isolation.keep_ms != 0 ? read_status(watch)
-								   : result;
+	return result;
 }
 
 enum rumor_result
 listing_watch_update(struct listing_watch *watch)
 {
+	struct listing *listing = watch->listing;
 	enum rumor_result result =
-		needs_members(watch) ? read_members(watch) : RUMOR_OK;
-
-	watch->isolation.due_ms = 0;
-	if (result != RUMOR_OK || watch->isolation.keep_ms == 0)
-		return result;
-
-	const char *message = isolation_update(
-		&watch->isolation, watch->listing->member_states, loop_now());
+		listing->has_all ? read_members(watch)
+				 : listing_update_kept(listing,
+					   watch->supervisor->invocation->rumor);
+	const char *message = isolation_describe_change(&listing->isolation);
 
 	if (message != NULL)
 		report_note("%s", message);
-	return RUMOR_OK;
+	return result;
 }

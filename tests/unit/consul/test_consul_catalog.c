@@ -14,7 +14,6 @@
 #define KEEP_MS 60000
 
 static struct catalog catalog;
-static uint64_t now_ms;
 static json_t *response;
 
 static void
@@ -36,13 +35,12 @@ set_key(const char *key, const char *value)
 static void
 publish(void)
 {
-	catalog_publish(&catalog, now_ms);
+	catalog_publish(&catalog);
 }
 
 static void
 set_up(void)
 {
-	now_ms = 1000000;
 	catalog_init(&catalog, KEEP_MS, 1);
 	set_member("n1", "1", "alive");
 	set_member("n2", "2", "alive");
@@ -200,15 +198,15 @@ END_TEST
 
 START_TEST(an_isolated_node_keeps_instances_for_a_time)
 {
-	json_auto_t *status = json_pack("{ss}", "reach", "none");
+	json_auto_t *list =
+		json_pack("{s[{ss ss}]}", "items", "name", "n2", "state", "dead");
 
-	isolation_note_status(&catalog.isolation, status);
 	catalog_delete_key(&catalog, "service/web/n2/80");
 	set_member("n2", "2", "dead");
+	isolation_update(&catalog.isolation, catalog.items, list, 1);
 	publish();
 	ck_assert_uint_eq(count("/v1/health/service/web?passing"), 1);
-	ck_assert_uint_ne(catalog.isolation.due_ms, 0);
-	now_ms += KEEP_MS;
+	isolation_update(&catalog.isolation, catalog.items, list, 1 + KEEP_MS);
 	publish();
 	ck_assert_uint_eq(count("/v1/health/service/web?passing"), 0);
 	ck_assert_str_eq(check_field(0, "Status"), "critical");

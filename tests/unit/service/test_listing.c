@@ -9,7 +9,10 @@
 #include <jansson.h>
 
 #include "base/mem.h"
+#include "format/field.h"
+#include "service/format/instance.h"
 #include "service/format/isolation.h"
+#include "service/format/registry.h"
 #include "service/listing/zone.h"
 #include "run.h"
 
@@ -99,139 +102,272 @@ END_TEST
 
 /* --- isolation --- */
 
-static struct isolation isolation;
+#define KEEP_MS 600000
 
+static struct isolation isolation;
+static json_t *items;
+static json_t *members; /* by name */
+static const char *reach;
+
+static void
+set_member(const char *name, const char *state, int gone_ms)
+{
+	json_object_set_new(members, name,
+		json_pack("{ss ss ss si sb}", "name", name, "id", name, "state", state,
+			"gone_ms", gone_ms, "self", strcmp(name, "self") == 0));
+}
+
+/* `key` follows SERVICE_ROOT. */
+static void
+set_key(const char *key, const char *value)
+{
+	char *full = mem_format(SERVICE_ROOT "%s", key);
+	const char *problem;
+
+	json_object_set_new(
+		items, full, registry_decode(full, bytes_of_string(value), &problem));
+	free(full);
+}
+
+static void
+add(const char *key)
+{
+	set_key(key, "{\"address\": \"192.0.2.1\", \"port\": 80}");
+}
+
+static void
+drop(const char *key)
+{
+	char *full = mem_format(SERVICE_ROOT "%s", key);
+
+	isolation_note_removal(&isolation, json_object_get(items, full));
+	json_object_del(items, full);
+	free(full);
+}
+
+static void
+crash(const char *node)
+{
+	char *key = mem_format("web/%s/80", node);
+
+	drop(key);
+	set_member(node, "dead", 0);
+	free(key);
+}
+
+/* Returns the nodes of the kept entries, in order. */
+static const char *
+kept_at(uint64_t now_ms)
+{
+	static char kept[64];
+	json_auto_t *list = json_pack("{ss s[]}", "reach", reach, "items");
+	const char *name;
+	json_t *member;
+	size_t len = 0;
+
+	json_object_foreach(members, name, member)
+	{
+		json_array_append(json_object_get(list, "items"), member);
+	}
+	isolation_update(&isolation, items, list, now_ms);
+
+	json_auto_t *sorted = instances_sort(isolation.kept);
+
+	kept[0] = '\0';
+	for (size_t i = 0; i < json_array_size(sorted); i++)
+		len += (size_t)snprintf(kept + len, sizeof(kept) - len, "%s%s",
+			i > 0 ? " " : "",
+			field_text(json_array_get(sorted, i), "node"));
+	return kept;
+}
+
+static void
+restart_process(void)
+{
+	isolation_fini(&isolation);
+	isolation_init(&isolation, KEEP_MS);
+}
+
+/* The service web runs on a and b. */
 static void
 set_up(void)
 {
-	isolation_init(&isolation, 60000);
+	isolation_init(&isolation, KEEP_MS);
+	items = json_object();
+	members = json_object();
+	reach = "majority";
+	set_member("self", "alive", 0);
+	set_member("a", "alive", 0);
+	set_member("b", "alive", 0);
+	add("web/a/80");
+	add("web/a:80");
+	add("web/b/80");
+	add("web/b:80");
+	kept_at(1);
 }
 
 static void
 tear_down(void)
 {
 	isolation_fini(&isolation);
+	json_decref(items);
+	json_decref(members);
 }
 
-/* The instance's key is its node. */
-static void
-remove_from(const char *node)
+START_TEST(the_last_instances_are_kept_for_a_limited_time)
 {
-	json_t *removed = json_pack("{ss ss}", "node", node, "address", "192.0.2.1");
-
-	isolation_note_removal(&isolation, node, removed);
-	json_decref(removed);
+	ck_assert(isolation_is_idle(&isolation));
+	crash("a");
+	ck_assert_str_eq(kept_at(1000), "");
+	crash("b");
+	ck_assert_str_eq(kept_at(31000), "a b");
+	ck_assert_uint_eq(isolation.due_ms, 1000 + KEEP_MS);
+	ck_assert_str_eq(kept_at(1000 + KEEP_MS), "b");
+	ck_assert_str_eq(kept_at(31000 + KEEP_MS), "");
+	ck_assert(isolation_is_idle(&isolation));
 }
+END_TEST
 
-/* Takes the states of the two other members, or NULL for one that is unknown. Returns
- * how many entries are kept. */
-static size_t
-update_with(const char *reach, const char *a, const char *b, uint64_t now_ms)
+START_TEST(a_reachable_instance_is_listed_alone)
 {
-	json_auto_t *states =
-		json_pack("{ss ss* ss*}", "self", "alive", "a", a, "b", b);
-	json_auto_t *status =
-		json_pack("{ss s{ss}}", "reach", reach, "node", "name", "self");
-
-	isolation_note_status(&isolation, status);
-	isolation_update(&isolation, states, now_ms);
-	return json_object_size(isolation.kept);
-}
-
-static size_t
-update_at(const char *a, const char *b, uint64_t now_ms)
-{
-	bool has_peer = strcmp(a, "alive") == 0 || strcmp(b, "alive") == 0;
-
-	return update_with(has_peer ? "majority" : "none", a, b, now_ms);
-}
-
-START_TEST(entries_of_the_last_30_s_are_kept_for_a_limited_time)
-{
-	remove_from("a");
-	ck_assert_uint_eq(update_at("dead", "alive", 1000), 0);
-	ck_assert_uint_eq(update_at("dead", "suspect", 31000), 1);
-	remove_from("b");
-	ck_assert_uint_eq(update_at("dead", "dead", 33000), 2);
-	ck_assert_uint_eq(update_at("dead", "dead", 90999), 2);
-	ck_assert_uint_eq(update_at("dead", "dead", 91000), 0);
-	ck_assert_uint_eq(isolation.due_ms, 0);
+	reach = "none";
+	add("web/self/80");
+	add("db/a/80");
+	drop("db/a/80");
+	crash("a");
+	crash("b");
+	ck_assert_str_eq(kept_at(1000), "a");
+	ck_assert_ptr_nonnull(
+		json_object_get(isolation.kept, "service/db/a/192.0.2.1:80"));
+	/* The others may still work, since this node is cut off. */
+	drop("web/self/80");
+	ck_assert_str_eq(kept_at(100000), "a a b");
 }
 END_TEST
 
 START_TEST(a_late_update_keeps_the_entries_too)
 {
-	ck_assert_uint_eq(update_at("alive", "alive", 1000), 0);
-	remove_from("a");
-	ck_assert_uint_eq(update_at("dead", "dead", 100000), 1);
+	crash("a");
+	crash("b");
+	set_member("a", "dead", 60000);
+	ck_assert_str_eq(kept_at(100000), "a b");
 }
 END_TEST
 
 START_TEST(an_earlier_death_is_not_undone)
 {
-	remove_from("a");
-	ck_assert_uint_eq(update_at("dead", "alive", 1000), 0);
-	remove_from("b");
-	ck_assert_uint_eq(update_at("dead", "dead", 31001), 1);
-	ck_assert_ptr_nonnull(json_object_get(isolation.kept, "b"));
+	crash("a");
+	ck_assert_str_eq(kept_at(1000), "");
+	reach = "none";
+	crash("b");
+	ck_assert_str_eq(kept_at(31001), "b");
 }
 END_TEST
 
-START_TEST(a_deliberate_removal_is_not_undone)
+START_TEST(a_majority_keeps_nothing_if_the_last_instance_fails)
 {
-	remove_from("a");
-	remove_from("b");
-	ck_assert_uint_eq(update_at("alive", "left", 1000), 0);
-	ck_assert_uint_eq(update_at("dead", "left", 2000), 0);
+	crash("a");
+	ck_assert_str_eq(kept_at(1000), "");
+	drop("web/b/80");
+	ck_assert_str_eq(kept_at(1001), "");
+	set_member("b", "dead", 0);
+	ck_assert_str_eq(kept_at(2000), "");
 }
 END_TEST
 
-START_TEST(an_unknown_node_counts_as_dead_only_after_a_state_loss)
+START_TEST(a_node_that_has_left_is_not_kept)
 {
-	remove_from("a");
-	remove_from("b");
-	isolation_note_restart(&isolation);
-	ck_assert_uint_eq(update_with("none", nullptr, "dead", 1000), 2);
-	/* The new state knew of b, so it has been forgotten. */
-	ck_assert_uint_eq(update_with("majority", nullptr, nullptr, 2000), 1);
-	ck_assert_uint_eq(update_with("majority", nullptr, nullptr, 20000), 1);
-	ck_assert_ptr_nonnull(json_object_get(isolation.kept, "a"));
+	crash("a");
+	crash("b");
+	set_member("b", "left", 0);
+	ck_assert_str_eq(kept_at(1000), "a");
+}
+END_TEST
+
+START_TEST(a_disabled_deregistered_or_forgotten_instance_is_not_kept)
+{
+	crash("a");
+	crash("b");
+	set_key("web/a+disabled", "");
+	ck_assert_str_eq(kept_at(1000), "b");
+	drop("web/a+disabled");
+	ck_assert_str_eq(kept_at(2000), "a b");
+	drop("web/b:80");
+	ck_assert_str_eq(kept_at(3000), "a");
+	json_object_del(members, "a");
+	json_object_del(members, "b");
+	ck_assert_str_eq(kept_at(4000), "");
+}
+END_TEST
+
+START_TEST(an_unknown_node_counts_as_dead_after_a_state_loss)
+{
+	crash("a");
+	crash("b");
+	ck_assert_str_eq(kept_at(1000), "a b");
+	json_object_del(members, "a");
+	json_object_del(members, "b");
+	json_object_set_new(json_object_get(members, "self"), "id", json_string("new"));
+	ck_assert_str_eq(kept_at(2000), "a b");
+	set_member("c", "alive", 0);
+	ck_assert_str_eq(kept_at(3000), "");
+}
+END_TEST
+
+START_TEST(a_new_process_keeps_the_same_instances_for_the_rest_of_the_time)
+{
+	crash("a");
+	crash("b");
+	set_member("a", "dead", 200000);
+	set_member("b", "dead", 100000);
+	set_member("c", "dead", 100000);
+	set_key("web/c:80",
+		"{\"address\": \"::1\", \"port\": 80, \"reason\": \"ill\"}");
+	restart_process();
+	ck_assert_str_eq(kept_at(1000), "b");
+	ck_assert_str_eq(kept_at(1000 + KEEP_MS - 100000), "");
+	set_member("a", "dead", KEEP_MS + 1);
+	set_member("b", "dead", KEEP_MS);
+	restart_process();
+	ck_assert_str_eq(kept_at(1000), "");
 }
 END_TEST
 
 START_TEST(a_member_has_not_returned_until_this_node_reaches_it)
 {
-	remove_from("a");
-	remove_from("self");
-	ck_assert_uint_eq(update_with("none", "alive", "alive", 1000), 1);
-	ck_assert_uint_eq(update_with("none", "alive", "alive", 20000), 1);
+	reach = "none";
+	drop("web/a/80");
+	drop("web/b/80");
+	ck_assert_str_eq(kept_at(20000), "a b");
 	ck_assert_uint_eq(isolation.due_ms, 21000);
-	ck_assert_uint_eq(update_at("alive", "alive", 21000), 1);
-	ck_assert_uint_eq(update_at("alive", "alive", 24000), 0);
+	reach = "majority";
+	ck_assert_str_eq(kept_at(21000), "a b");
+	ck_assert_uint_eq(isolation.due_ms, 24000);
+	ck_assert_str_eq(kept_at(24000), "");
+}
+END_TEST
+
+START_TEST(entries_have_time_to_return_after_a_restart_of_the_daemon)
+{
+	drop("web/a/80");
+	drop("web/b/80");
+	isolation_note_restart(&isolation);
+	ck_assert_str_eq(kept_at(1000), "a b");
+	set_member("b", "suspect", 0);
+	ck_assert_str_eq(kept_at(4000), "b");
 }
 END_TEST
 
 START_TEST(a_removal_after_the_return_counts_at_once)
 {
-	remove_from("a");
-	ck_assert_uint_eq(update_at("dead", "dead", 1000), 1);
-	remove_from("a");
-	ck_assert_uint_eq(update_at("alive", "dead", 2000), 0);
-}
-END_TEST
-
-START_TEST(members_have_time_to_return_and_the_next_isolation_starts_anew)
-{
-	remove_from("a");
-	remove_from("b");
-	ck_assert_uint_eq(update_at("dead", "dead", 1000), 2);
-	ck_assert_uint_eq(update_at("alive", "dead", 50000), 2);
-	ck_assert_uint_eq(isolation.due_ms, 53000);
-	ck_assert_uint_eq(update_at("alive", "dead", 53000), 0);
-	remove_from("a");
-	ck_assert_uint_eq(update_at("dead", "dead", 100000), 1);
-	ck_assert_uint_eq(update_at("dead", "dead", 159999), 1);
-	ck_assert_uint_eq(isolation.due_ms, 160000);
+	crash("a");
+	crash("b");
+	ck_assert_str_eq(kept_at(1000), "a b");
+	set_member("a", "alive", 0);
+	add("web/a/80");
+	ck_assert_str_eq(kept_at(2000), "");
+	drop("web/a/80");
+	ck_assert_str_eq(kept_at(2001), "");
 }
 END_TEST
 
@@ -246,14 +382,18 @@ main(void)
 	tcase_add_test(zones, the_records_of_a_name_fit_into_a_message);
 	tcase_add_test(zones, the_serial_grows_with_each_change_within_a_second);
 	tcase_add_checked_fixture(kept, set_up, tear_down);
-	tcase_add_test(kept, entries_of_the_last_30_s_are_kept_for_a_limited_time);
+	tcase_add_test(kept, the_last_instances_are_kept_for_a_limited_time);
+	tcase_add_test(kept, a_reachable_instance_is_listed_alone);
 	tcase_add_test(kept, a_late_update_keeps_the_entries_too);
 	tcase_add_test(kept, an_earlier_death_is_not_undone);
-	tcase_add_test(kept, a_deliberate_removal_is_not_undone);
-	tcase_add_test(kept, a_removal_after_the_return_counts_at_once);
-	tcase_add_test(kept, a_member_has_not_returned_until_this_node_reaches_it);
-	tcase_add_test(kept, an_unknown_node_counts_as_dead_only_after_a_state_loss);
+	tcase_add_test(kept, a_majority_keeps_nothing_if_the_last_instance_fails);
+	tcase_add_test(kept, a_node_that_has_left_is_not_kept);
+	tcase_add_test(kept, a_disabled_deregistered_or_forgotten_instance_is_not_kept);
+	tcase_add_test(kept, an_unknown_node_counts_as_dead_after_a_state_loss);
 	tcase_add_test(
-		kept, members_have_time_to_return_and_the_next_isolation_starts_anew);
+		kept, a_new_process_keeps_the_same_instances_for_the_rest_of_the_time);
+	tcase_add_test(kept, a_member_has_not_returned_until_this_node_reaches_it);
+	tcase_add_test(kept, entries_have_time_to_return_after_a_restart_of_the_daemon);
+	tcase_add_test(kept, a_removal_after_the_return_counts_at_once);
 	return run_suite(suite);
 }
