@@ -56,6 +56,7 @@ class LiveConfig(Mapping[str, Value]):
         self._problem = ""
         self._socket: socket.socket | None = None
         self._thread: threading.Thread | None = None
+        self._pid = os.getpid()
         # First, since on_change may fork before this method returns.
         os.register_at_fork(after_in_child=self._resume_in_child)
         self._start(0)
@@ -67,23 +68,30 @@ class LiveConfig(Mapping[str, Value]):
             raise TimeoutError(self._problem or "rumord has not synced")
 
     def __getitem__(self, key: str) -> Value:
-        return self._values[key]
+        return self._current()[key]
 
     def __iter__(self) -> Iterator[str]:
         return iter(self.snapshot())
 
     def __len__(self) -> int:
-        return len(self._values)
+        return len(self._current())
 
     def snapshot(self) -> dict[str, Value]:
         """Returns a copy. Loop over that, since a key can be deleted at any time."""
-        return self._values.copy()
+        return self._current().copy()
+
+    def _current(self) -> dict[str, Value]:
+        if os.getpid() != self._pid:
+            raise RuntimeError("this process was forked without Python's hooks, so its keys would "
+                               "never change; give uWSGI --enable-threads --lazy-apps")
+        return self._values
 
     def _start(self, delay: float) -> None:
         self._thread = threading.Thread(target=self._run, args=(os.getpid(), delay), daemon=True)
         self._thread.start()
 
     def _resume_in_child(self) -> None:
+        self._pid = os.getpid()
         caller = sys._getframe().f_back
         if caller and caller.f_globals.get("__name__") == "subprocess":
             return  # only a preexec_fn runs here, and a thread would make unshare() fail
