@@ -34,9 +34,9 @@ struct runner {
 	struct batch batch;
 	struct environment_rules rules;
 	struct layers layers;
-	json_t *reported;          /* the problems of the last evaluation */
-	struct environment wanted; /* the latest usable one */
-	json_t *running;           /* the variables of the program */
+	json_t *reported; /* the problems of the last evaluation */
+	json_t *wanted;   /* the variables for the next start */
+	json_t *running;  /* those of the program */
 	enum phase phase;
 	uint64_t restart_ms;
 };
@@ -46,13 +46,15 @@ struct runner {
 static void
 report_problems(struct runner *runner, json_t *problems)
 {
+	bool skips = invocation_has(runner->invocation, "skip-refused");
 	const char *key;
 	json_t *problem;
 
 	json_object_foreach(problems, key, problem)
 	{
 		if (!json_equal(json_object_get(runner->reported, key), problem))
-			report_note("skipping %s: %s", key, json_string_value(problem));
+			report_note("%s %s: %s", skips ? "skipping" : "cannot pass",
+				key, json_string_value(problem));
 	}
 	json_decref(runner->reported);
 	runner->reported = json_incref(problems);
@@ -71,17 +73,20 @@ check_usable(const struct runner *runner, const struct environment *environment,
 			"ARG_MAX); %s",
 			effect);
 	}
-	if (!invocation_has(runner->invocation, "strict"))
-		return RUMOR_OK;
-	if (json_object_size(environment->problems) > 0)
-		return report(RUMOR_INVALID, "--strict: a key was skipped; %s", effect);
-	if (environment->key_count == 0)
-		return report(RUMOR_NEGATIVE, "--strict: no key matches; %s", effect);
+	if (json_object_size(environment->problems) > 0 &&
+		!invocation_has(runner->invocation, "skip-refused"))
+		return report(RUMOR_INVALID,
+			"not all keys can be variables (see --skip-refused); %s",
+			effect);
+	if (environment->key_count == 0 &&
+		!invocation_has(runner->invocation, "allow-empty"))
+		return report(RUMOR_NEGATIVE,
+			"no key sets a variable (see --allow-empty); %s", effect);
 	return RUMOR_OK;
 }
 
-/* Updates `wanted`, unless the keys are unusable. That is reported, and only fatal
- * before the first start. */
+/* Updates `wanted`. Unusable keys are reported, and only fatal before the first start.
+ * They cancel a pending restart, which may be for half of a deletion. */
 static enum rumor_result
 evaluate(struct runner *runner)
 {
@@ -99,9 +104,10 @@ evaluate(struct runner *runner)
 	enum rumor_result result = check_usable(runner, &environment, effect);
 
 	free(effect);
-	environment_fini(result == RUMOR_OK ? &runner->wanted : &environment);
-	if (result == RUMOR_OK)
-		runner->wanted = environment;
+	json_decref(runner->wanted);
+	runner->wanted = json_incref(
+		result == RUMOR_OK ? environment.variables : runner->running);
+	environment_fini(&environment);
 	return result;
 }
 
@@ -111,19 +117,14 @@ static void
 start_program(struct runner *runner)
 {
 	const struct invocation *invocation = runner->invocation;
-	char **vector = environment_vector(&runner->wanted);
+	char **vector = environment_vector(runner->wanted);
 
-	if (runner->wanted.key_count == 0) {
-		report_note("warning: no key sets a variable; starting %s anyway (see "
-			    "--strict)",
-			invocation->command_line[0]);
-	}
 	if (invocation_has(invocation, "once"))
 		guard_execute(invocation->command_line, vector);
 	supervisor_start_server(&runner->supervisor, vector);
 	free(vector);
 	json_decref(runner->running);
-	runner->running = json_incref(runner->wanted.variables);
+	runner->running = json_incref(runner->wanted);
 	runner->phase = PHASE_RUNNING;
 }
 
@@ -138,7 +139,7 @@ advance(void *context)
 		(void)evaluate(runner);
 	if (runner->phase == PHASE_STOPPING || runner->phase == PHASE_SHUTDOWN)
 		return runner->batch.due_ms;
-	if (json_equal(runner->wanted.variables, runner->running)) {
+	if (json_equal(runner->wanted, runner->running)) {
 		runner->phase = PHASE_RUNNING;
 		return runner->batch.due_ms;
 	}
@@ -241,7 +242,7 @@ run(struct invocation *invocation)
 	layers_fini(&runner.layers);
 	json_decref(runner.reported);
 	json_decref(runner.running);
-	environment_fini(&runner.wanted);
+	json_decref(runner.wanted);
 	batch_fini(&runner.batch);
 	supervisor_fini(&runner.supervisor);
 	return result;
@@ -256,10 +257,17 @@ static const struct option_entry options[] = {
 	{"allow", "VARIABLE", "let a key set this protected variable", .param = "allow",
 		.is_list = true},
 	{.name = "upcase", .summary = "convert names to uppercase"},
-	{.name = "sanitize", .summary = "replace invalid characters in names by _"},
+	{.name = "sanitize",
+		.summary = "replace all but letters and digits in names by _"},
 	{.name = "pristine", .summary = "do not inherit any variables"},
 	OPTION_REQUIRE,
-	{.name = "strict", .summary = "refuse if a key is skipped or none matches"},
+	{.name = "allow-empty",
+		.summary = "run PROGRAM even if no key sets a variable",
+		.excludes = "strict"},
+	{.name = "skip-refused",
+		.summary = "omit the keys that cannot be variables",
+		.excludes = "strict"},
+	{.name = "strict", .summary = "refuse in both cases (the default)"},
 	{0},
 };
 
@@ -270,10 +278,12 @@ const struct command command_exec = {
 	.examples = "rumor exec --upcase app/ -- printenv DB",
 	.text = "The key PREFIX/NAME sets the variable NAME; later prefixes override "
 		"earlier ones. PROGRAM starts once the node has synced, and is "
-		"restarted when a variable changes. Keys that cannot be variables are "
-		"reported and skipped, as are protected names such as PATH and "
-		"LD_PRELOAD. Signals are forwarded, and PROGRAM's exit status is "
-		"returned. See rumor-exec(1).",
+		"restarted when a variable changes. It is neither started nor "
+		"restarted "
+		"if no key matches, or if a key cannot be a variable or has a "
+		"protected name such as PATH. "
+		"Signals are forwarded, and PROGRAM's exit status is returned. See "
+		"rumor-exec(1).",
 	.options = options,
 	.run = run,
 };

@@ -19,7 +19,7 @@ environment_is_name(const char *name)
 {
 	const char *at = name;
 
-	while (isalnum((unsigned char)*at) || *at == '_')
+	while (isalnum((unsigned char)*at) || *at == '_' || *at == '.' || *at == '-')
 		at++;
 	return at > name && *at == '\0' && !isdigit((unsigned char)name[0]);
 }
@@ -134,13 +134,13 @@ environment_fini(struct environment *environment)
 }
 
 static size_t
-vector_size(const struct environment *environment)
+vector_size(json_t *variables)
 {
 	size_t size = sizeof(char *);
 	const char *name;
 	json_t *text;
 
-	json_object_foreach(environment->variables, name, text)
+	json_object_foreach(variables, name, text)
 	{
 		size += sizeof(char *) + json_string_length(text) + 1;
 	}
@@ -151,7 +151,7 @@ bool
 environment_fits(const struct environment *environment, char *const *command_line)
 {
 	/* The kernel adds the paths of the program and of its interpreter. */
-	size_t size = vector_size(environment) + (size_t)2 * PATH_MAX;
+	size_t size = vector_size(environment->variables) + (size_t)2 * PATH_MAX;
 
 	for (char *const *at = command_line; *at != NULL; at++)
 		size += sizeof(char *) + strlen(*at) + 1;
@@ -159,15 +159,15 @@ environment_fits(const struct environment *environment, char *const *command_lin
 }
 
 char **
-environment_vector(const struct environment *environment)
+environment_vector(json_t *variables)
 {
-	char **vector = mem_new(vector_size(environment));
-	char *room = (char *)(vector + json_object_size(environment->variables) + 1);
+	char **vector = mem_new(vector_size(variables));
+	char *room = (char *)(vector + json_object_size(variables) + 1);
 	size_t count = 0;
 	const char *name;
 	json_t *text;
 
-	json_object_foreach(environment->variables, name, text)
+	json_object_foreach(variables, name, text)
 	{
 		vector[count++] = room;
 		room = mempcpy(

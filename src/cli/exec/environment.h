@@ -17,7 +17,7 @@ struct environment_rules {
 
 struct environment {
 	json_t *variables; /* maps each name to NAME=VALUE, which need not be UTF-8 */
-	json_t *problems;  /* maps each key that was skipped to the reason */
+	json_t *problems;  /* maps each key that is refused to the reason */
 	json_t *provided;  /* for layers_require(): the variables from keys, and those
  keys  with and without their prefix */
 	size_t key_count;  /* of the variables that come from keys */
@@ -33,5 +33,5 @@ void environment_fini(struct environment *environment);
 /* Whether execve(2) has room for it and for this command line. */
 bool environment_fits(const struct environment *environment, char *const *command_line);
 
-/* Returns the argument of execve(2), in one allocation; free() it. */
-char **environment_vector(const struct environment *environment);
+/* Returns an environment's `variables` for execve(2), in one allocation; free() it. */
+char **environment_vector(json_t *variables);
