@@ -23,7 +23,7 @@
 # With a PORT, the script instead writes that port of every member, dead or alive, and exits. If
 # no member has a usable address or any step fails, the old file is kept.
 #
-#     rumor watch --members --retry 10s -- prometheus-targets.sh /etc/prometheus/hosts.json 7118
+#     rumor watch --members -- prometheus-targets.sh /etc/prometheus/hosts.json 7118
 set -euo pipefail
 export LC_ALL=C
 

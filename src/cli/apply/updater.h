@@ -32,7 +32,7 @@ struct updater_hooks {
 	enum rumor_result (*start)(void *context, uint64_t until_ms);
 
 	/* Completes the applier's files before they are applied. After a failure they
-	 * stay as they are until the next change, and --once exits with that result.
+	 * stay as they are until the next attempt, and --once exits with that result.
 	 * To exit in any case, call supervisor_stop(). */
 	enum rumor_result (*prepare)(void *context);
 

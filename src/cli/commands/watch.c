@@ -295,7 +295,7 @@ const struct command command_watch = {
 		"by tabs and escaped as by `list`. With PROGRAM, the command prints "
 		"nothing and instead runs PROGRAM at startup and after changes, "
 		"batching those within 100 ms. Runs never overlap, and each receives "
-		"the new rows on standard input, with those of a failed run. The "
+		"the new rows on standard input. A failed run is retried. The "
 		"command survives daemon restarts, after which it reports only the "
 		"differences. See rumor-mirror(1).",
 	.options = options,

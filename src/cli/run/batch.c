@@ -9,13 +9,19 @@
 #include "cli/run/child.h"
 #include "format/field.h"
 
+/* The default of --retry. With --once, the caller gets the failure instead. */
+constexpr uint64_t RETRY_MS = 10'000;
+
 void
 batch_init(struct batch *batch, const struct invocation *invocation)
 {
+	bool is_once = invocation_given(invocation, "once") != nullptr;
+
 	*batch = (struct batch){
 		.window_ms = BATCH_WINDOW_MS,
 		.debounce_ms = field_count(invocation->params, "debounce_ms"),
-		.retry_ms = field_count(invocation->params, "retry_ms"),
+		.retry_ms = invocation_number(
+			invocation, "retry_ms", is_once ? 0 : RETRY_MS),
 		.rows = json_object(),
 	};
 }

@@ -18,8 +18,8 @@
 		.param = "debounce_ms", .kind = OPTION_TIME}
 #define BATCH_OPTIONS \
 	OPTION_DEBOUNCE, \
-	{"retry", "TIME", "repeat a failed run after TIME", \
-		.param = "retry_ms", .kind = OPTION_TIME}
+	{"retry", "TIME", "repeat a failed run after TIME (10s; 0s: never)", \
+		.param = "retry_ms", .kind = OPTION_PAUSE}
 /* clang-format on */
 
 /* Without --debounce, a run starts this long after the first change. */
@@ -37,8 +37,8 @@
 struct batch {
 	uint64_t window_ms; /* may be set */
 	uint64_t debounce_ms;
-	uint64_t retry_ms;
-	uint64_t hold_ms; /* may be set: no change makes a run due before this time */
+	uint64_t retry_ms; /* 0 for no retries */
+	uint64_t hold_ms;  /* may be set: no change makes a run due before this time */
 
 	uint64_t due_ms;   /* 0 if no run is needed */
 	uint64_t first_ms; /* of the first change since the last run; 0 if there is none
