@@ -27,14 +27,6 @@ has_option(const struct template_input *input, const char *name)
 	return invocation_has(input->layers->supervisor->invocation, name);
 }
 
-static bool
-is_hidden(const struct template_input *input, const char *name)
-{
-	return input->services != NULL &&
-	       (strcmp(name, INSTANCES) == 0 ||
-		       strncmp(name, INSTANCES "/", strlen(INSTANCES "/")) == 0);
-}
-
 enum rumor_result
 template_input_check_required(
 	const struct template_input *input, const struct layer_key *keys)
@@ -42,8 +34,6 @@ template_input_check_required(
 	json_auto_t *present = json_object();
 
 	for (const struct layer_key *at = keys; at->key != NULL; at++) {
-		if (is_hidden(input, at->name))
-			continue;
 		json_object_set_new(present, at->key, json_true());
 		json_object_set_new(present, at->name, json_true());
 		/* The objects of the input count too. */
@@ -109,6 +99,14 @@ compare_names(const void *first, const void *second)
 	return order != 0 ? order : (a->prefix < b->prefix) - (a->prefix > b->prefix);
 }
 
+static bool
+is_reserved(const struct template_input *input, const char *name)
+{
+	return input->services != NULL &&
+	       (strcmp(name, INSTANCES) == 0 ||
+		       strncmp(name, INSTANCES "/", strlen(INSTANCES "/")) == 0);
+}
+
 /* Returns NULL, or why the key cannot be added. */
 static const char *
 add_key(const struct template_input *input, const struct layer_key *key,
@@ -116,6 +114,9 @@ add_key(const struct template_input *input, const struct layer_key *key,
 {
 	const char *text = json_string_value(key->value);
 
+	if (is_reserved(input, key->name))
+		return "the name \"" INSTANCES
+		       "\" is reserved for the services, so rename the key";
 	if (strlen(text) < json_string_length(key->value))
 		return "the value contains a NUL byte";
 
@@ -129,48 +130,33 @@ add_key(const struct template_input *input, const struct layer_key *key,
 	return reason;
 }
 
-static void
-note_hidden(struct template_input *input, const char *key)
-{
-	if (key != NULL && !input->is_hiding)
-		report_note("warning: ignoring %s, since \"" INSTANCES
-			    "\" has the services; rename the key",
-			key);
-	input->is_hiding = key != NULL;
-}
-
 static enum rumor_result
-add_keys(
-	struct template_input *input, struct layer_key *keys, struct document *document)
+add_keys(const struct template_input *input, struct layer_key *keys,
+	struct document *document)
 {
-	const char *hidden = NULL;
 	size_t count = 0;
 
 	while (keys[count].key != NULL)
 		count++;
-	if (count == 0 && input->layers->prefix_count > 0 &&
-		!has_option(input, "allow-empty"))
+	if (count == 0 && input->services == NULL && !has_option(input, "allow-empty"))
 		return report(RUMOR_NEGATIVE, "no key matches (see --allow-empty); %s",
 			input->effect);
 	qsort(keys, count, sizeof(*keys), compare_names);
 	for (size_t i = 0; i < count; i++) {
 		const char *reason = NULL;
 
-		if (is_hidden(input, keys[i].name))
-			hidden = keys[i].key;
-		else if (i == 0 || strcmp(keys[i].name, keys[i - 1].name) != 0)
+		if (i == 0 || strcmp(keys[i].name, keys[i - 1].name) != 0)
 			reason = add_key(input, &keys[i], document);
 		if (reason != NULL)
 			return report(RUMOR_REFUSED, "%s: %s; %s", keys[i].key, reason,
 				input->effect);
 	}
-	note_hidden(input, hidden);
 	return RUMOR_OK;
 }
 
 enum rumor_result
 template_input_build(
-	struct template_input *input, struct layer_key *keys, char **ret_text)
+	const struct template_input *input, struct layer_key *keys, char **ret_text)
 {
 	struct document *document = document_new(FORMAT_JSON, true);
 	enum rumor_result result = add_keys(input, keys, document);

@@ -11,19 +11,16 @@
  * --allow-empty ask. The functions take the result of layers_list(), and report their
  * failures. */
 struct template_input {
-	/* The caller sets these, and leaves the rest zero. */
 	const struct layers *layers;
 	struct services *services; /* or NULL */
 	const char *effect;        /* ends the message for a failure */
-
-	bool is_hiding; /* keys, behind the instances; that has been reported */
 };
 
 /* Returns RUMOR_NEGATIVE if a required name is missing. */
 enum rumor_result template_input_check_required(
 	const struct template_input *input, const struct layer_key *keys);
 
-/* Returns RUMOR_NEGATIVE if the prefixes have no key, and RUMOR_REFUSED if the keys
- * cannot be JSON. Otherwise free() the text. Reorders the keys. */
+/* Returns RUMOR_NEGATIVE if there are neither keys nor services, and RUMOR_REFUSED if
+ * the keys cannot be JSON. Otherwise free() the text. Reorders the keys. */
 enum rumor_result template_input_build(
-	struct template_input *input, struct layer_key *keys, char **ret_text);
+	const struct template_input *input, struct layer_key *keys, char **ret_text);
