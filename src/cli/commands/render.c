@@ -412,7 +412,10 @@ static const struct option_entry options[] = {
 		.needed =
 			"expected --with COMMAND, such as --with 'j2 -f json site.j2'"},
 	SERVICES_OPTIONS,
-	{.name = "typed", .summary = "convert booleans, integers and arrays"},
+	{.name = "strings", .summary = "pass every value as a string"},
+	{.name = "typed",
+		.summary = "convert the values that have a type (the default)",
+		.excludes = "strings"},
 	OPTION_REQUIRE,
 	{.name = "allow-empty", .summary = "accept no keys, and empty output"},
 	UPDATER_OPTIONS,
@@ -425,8 +428,9 @@ const struct command command_render = {
 	.operands = "FILE [PREFIX...] [-- PROGRAM...]",
 	.summary = "render keys and services into one file",
 	.examples = "rumor render db.conf app/ --require db --with 'jq -r .db'",
-	.text = "Passes the keys to COMMAND as a nested JSON object of strings, and "
-		"keeps FILE equal to its output. Later prefixes override earlier ones. "
+	.text = "Passes the keys to COMMAND as a nested JSON object, and "
+		"keeps FILE equal to its output. Booleans, integers, arrays and "
+		"objects have their type. Later prefixes override earlier ones. "
 		"Services are in its member \"instances\". "
 		"FILE stays as it is if COMMAND fails or prints nothing, and is "
 		"restored if the check fails. Otherwise PROGRAM runs, at startup and "

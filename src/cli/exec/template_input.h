@@ -7,7 +7,7 @@
 #include "cli/exec/services.h"
 #include "client/rumor.h"
 
-/* Builds the JSON that `render` passes to its command, as --typed, --require and
+/* Builds the JSON that `render` passes to its command, as --strings, --require and
  * --allow-empty ask. The functions take the result of layers_list(), and report their
  * failures. */
 struct template_input {
