@@ -6,6 +6,7 @@
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -50,6 +51,7 @@ struct applier {
 	char *user;           /* for the ledger */
 	const json_t *checks; /* an array of shell commands, or NULL */
 	struct access_choice choice;
+	mode_t withheld; /* the permissions that new files and directories lack */
 	bool overwrites;
 	struct directory directory;
 
@@ -513,6 +515,7 @@ transact(struct applier *applier, struct file_set *changes, bool checks_all,
 	enum applier_outcome outcome;
 
 	transaction_init(&transaction, directory->fd, &directory->ledger);
+	transaction.withheld = applier->withheld;
 	file_set_init(&adopted);
 	outcome = carry_out(applier, &request, &transaction, &adopted, is_quiet);
 	transaction_fini(&transaction);
@@ -761,6 +764,23 @@ user_kind(const struct applier_setup *setup)
 	return setup->file != NULL ? RENDER_USER : MIRROR_USER;
 }
 
+/* Keys are closed to other users, so their files are too, unless --mode opens them. A
+ * release brings its own modes. */
+static void
+withhold_from_others(struct applier *applier)
+{
+	struct access_choice choice = applier->choice;
+
+	if (applier->setup.is_strict ||
+		(choice.mode >= 0 && (choice.mode & S_IRWXO) != 0))
+		return;
+	applier->withheld = S_IRWXO;
+	applier->directory.ledger.file.mode &= ~applier->withheld;
+	/* The directory itself does not get the owner, who must be able to enter it. */
+	if (choice.uid == (uid_t)-1 && choice.gid == (gid_t)-1)
+		applier->directory.mode &= ~applier->withheld;
+}
+
 enum rumor_result
 applier_open(const struct invocation *invocation, const struct applier_setup *setup,
 	struct applier **ret_applier)
@@ -779,6 +799,7 @@ applier_open(const struct invocation *invocation, const struct applier_setup *se
 	applier->overwrites = invocation_has(invocation, "overwrite");
 	directory_init(&applier->directory, setup->path,
 		invocation_option(invocation, "state-dir"), setup->file);
+	withhold_from_others(applier);
 	file_set_init(&applier->applied);
 	file_set_init(&applier->applying);
 	file_set_init(&applier->pending);

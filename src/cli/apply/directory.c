@@ -28,6 +28,7 @@ directory_init(struct directory *directory, const char *path, const char *state_
 		.path = path,
 		.state_path = state_path,
 		.file = file,
+		.mode = 0777,
 		.fd = -1,
 		.state_fd = -1,
 	};
@@ -197,8 +198,8 @@ reopen(struct directory *directory, struct failure *failure)
 	struct stat status;
 
 	state_file_close(&directory->ledger.file);
-	if (!open_or_create(
-		    directory->path, 0777, directory->access, &directory->fd, failure))
+	if (!open_or_create(directory->path, directory->mode, directory->access,
+		    &directory->fd, failure))
 		return false;
 	if (!is_separate && directory->file == NULL)
 		directory->state_fd = directory->fd;

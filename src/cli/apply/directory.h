@@ -16,6 +16,7 @@ struct directory {
 	/* If not NULL, only this name is used and locked. Its state is in a
 	 * subdirectory of the place that would otherwise hold the state. */
 	const char *file;
+	mode_t mode;  /* may be set: with which it is created, less the umask */
 	int fd;       /* -1 until it has been opened */
 	int state_fd; /* likewise; `fd` without `state_path` and `file` */
 	struct file_access

@@ -385,6 +385,7 @@ ledger_open(struct ledger *ledger, int directory)
 	state_file_close(&ledger->file);
 	ledger_init(&opened);
 	opened.file.directory = directory;
+	opened.file.mode = ledger->file.mode;
 	/* Like an incomplete line, damage only disowns files. */
 	if (!state_file_open(&opened.file) ||
 		(!state_file_read(&opened.file, read_line, &opened) &&

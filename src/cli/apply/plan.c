@@ -146,7 +146,8 @@ observe(struct plan *plan, const char *name, const struct stat *status, int mode
 	char *text =
 		file_access_is_default(access, is_directory,
 			plan->access != NULL ? plan->access : plan->request->access,
-			choice_for(plan, mode, is_directory))
+			choice_for(plan, mode, is_directory),
+			plan->transaction->withheld)
 			? NULL
 			: file_access_format(access);
 

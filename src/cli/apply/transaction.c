@@ -276,7 +276,7 @@ static bool
 make_directory(struct transaction *transaction, const struct step *step,
 	const struct parent *parent)
 {
-	mode_t mode = step->mode != 0 ? step->mode : 0777;
+	mode_t mode = step->mode != 0 ? step->mode : 0777 & ~transaction->withheld;
 
 	if (mkdirat(parent->fd, parent->leaf, step->access != NULL ? 0700 : mode) != 0)
 		return false;
@@ -323,7 +323,8 @@ write_temporary(
 {
 	bool is_default = step->access == NULL && step->choice.mode < 0;
 	int fd = openat(places->parent.fd, places->temporary,
-		O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, is_default ? 0666 : 0600);
+		O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC,
+		is_default ? 0666 & ~transaction->withheld : 0600);
 	bool is_written = fd >= 0 && claim(transaction, step, fd) &&
 			  file_write_all(fd, step->content);
 

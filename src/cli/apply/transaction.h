@@ -59,6 +59,7 @@ struct transaction {
 	struct step *steps;
 	size_t count;
 	size_t size;
+	mode_t withheld; /* may be set: permissions that nothing new gets by default */
 
 	uint64_t id;             /* part of the temporary names */
 	int undo;                /* the directory of the log; -1 before it exists */

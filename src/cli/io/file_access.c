@@ -221,17 +221,18 @@ file_access_umask(void)
 
 bool
 file_access_is_default(const struct file_access *access, bool is_directory,
-	const struct file_access *parent, struct access_choice choice)
+	const struct file_access *parent, struct access_choice choice, mode_t withheld)
 {
 	mode_t inherited = parent->mode & S_ISGID;
-	mode_t mode = (is_directory ? 0777 | inherited : 0666) & ~file_access_umask();
+	mode_t mode = (is_directory ? 0777 | inherited : 0666) & ~file_access_umask() &
+		      ~withheld;
 
 	return access->attributes[ACL].data == NULL &&
 	       access->attributes[DEFAULT_ACL].data == NULL &&
 	       access->attributes[NFS4_ACL].data == NULL &&
 	       parent->attributes[DEFAULT_ACL].data == NULL &&
 	       (choice.mode >= 0 || access->mode == mode) &&
-	       (access->mode & 0044) == 0044 &&
+	       ((access->mode | withheld) & 0044) == 0044 &&
 	       (choice.uid != (uid_t)-1 || access->uid == geteuid()) &&
 	       (choice.gid != (gid_t)-1 ||
 		       access->gid == (inherited != 0 ? parent->gid : getegid()));

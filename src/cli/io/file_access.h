@@ -59,10 +59,11 @@ bool file_access_keep(int fd, int directory, const char *name);
 
 mode_t file_access_umask(void);
 
-/* Whether a new file or directory in `parent` would get this access anyway. A private
- * one never counts, since the umask or the choice may change. */
+/* Whether a new file or directory in `parent` would get this access anyway, if it never
+ * gets the permissions `withheld`. A more private one never counts, since the umask or
+ * the choice may change. */
 bool file_access_is_default(const struct file_access *access, bool is_directory,
-	const struct file_access *parent, struct access_choice choice);
+	const struct file_access *parent, struct access_choice choice, mode_t withheld);
 
 bool access_choice_is_met(struct access_choice choice, const struct stat *status);
 

@@ -535,6 +535,7 @@ restrict_files(void)
 	ck_assert_int_eq(setxattr("in/acl", ACL_NAME, acl, sizeof(acl), 0), 0);
 	ck_assert_int_eq(chmod("in/key", 0600), 0);
 	ck_assert_int_eq(chmod("in/private", 02750), 0);
+	ck_assert_int_eq(chmod("in/public", 0644), 0);
 	ck_assert_int_eq(chmod("in", 0710), 0);
 }
 
@@ -547,6 +548,34 @@ assert_restricted(void)
 	ck_assert_uint_eq(mode_of("in/public"), 0644);
 	ck_assert_uint_eq(mode_of("in"), 0710);
 }
+
+static const struct {
+	bool is_strict;
+	const char *mode; /* the option */
+	mode_t file;
+	mode_t directory;
+} new_modes[] = {
+	{false, nullptr, 0640, 0750},
+	{false, "600", 0600, 0750},
+	{false, "644", 0644, 0755},
+	{true, nullptr, 0644, 0755},
+};
+
+START_TEST(new_files_of_keys_are_closed_to_others)
+{
+	is_strict = new_modes[_i].is_strict;
+	if (new_modes[_i].mode != nullptr)
+		json_object_set_new(
+			invocation.options, "mode", json_string(new_modes[_i].mode));
+	remove_tree("in");
+	reopen();
+	apply("sub/key=1 ");
+	ck_assert_uint_eq(mode_of("in/sub/key"), new_modes[_i].file);
+	ck_assert_uint_eq(mode_of("in/sub"), new_modes[_i].directory);
+	ck_assert_uint_eq(mode_of("in"), new_modes[_i].directory);
+	ck_assert_uint_eq(mode_of("in/" LEDGER_NAME), new_modes[_i].directory & 0666);
+}
+END_TEST
 
 START_TEST(access_outlives_a_change_and_a_removal)
 {
@@ -597,8 +626,8 @@ START_TEST(a_replaced_link_is_as_private_as_its_target)
 	apply("a=1 b=1 c=1 d=1 ");
 	ck_assert_uint_eq(mode_of("in/a"), 0600);
 	ck_assert_uint_eq(mode_of("in/b"), 0640);
-	ck_assert_uint_eq(mode_of("in/c"), 0644);
-	ck_assert_uint_eq(mode_of("in/d"), 0644);
+	ck_assert_uint_eq(mode_of("in/c"), 0640);
+	ck_assert_uint_eq(mode_of("in/d"), 0640);
 	ck_assert_str_eq(content_of("secret"), "old");
 }
 END_TEST
@@ -865,6 +894,8 @@ main(void)
 	tcase_add_test(tcase, a_ledger_of_release_0_2_is_read_and_stays_small);
 	tcase_add_loop_test(tcase, a_mirror_and_a_release_do_not_share_files, 0, 2);
 	tcase_add_test(tcase, only_one_process_has_a_directory);
+	tcase_add_loop_test(
+		tcase, new_files_of_keys_are_closed_to_others, 0, countof(new_modes));
 	tcase_add_test(tcase, access_outlives_a_change_and_a_removal);
 	tcase_add_test(tcase, access_outlives_the_directory);
 	tcase_add_test(tcase, only_a_new_file_inherits_the_default_acl);
