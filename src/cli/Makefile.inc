@@ -111,6 +111,7 @@ libcli_la_SOURCES = \
 	%D%/run/prefix.c %D%/run/prefix.h \
 	%D%/run/signals.c %D%/run/signals.h \
 	%D%/run/supervisor.c %D%/run/supervisor.h \
+	%D%/run/watch_operand.c %D%/run/watch_operand.h \
 	%D%/run/writer.c %D%/run/writer.h
 libcli_la_LIBADD = librelease.la libservice.la libformat.la libos.la
 

@@ -12,6 +12,7 @@
 #include "cli/run/child.h"
 #include "cli/run/daemon.h"
 #include "cli/run/loop.h"
+#include "format/field.h"
 
 /* When to try again after somebody else has changed the directory during a run. */
 #define DISTURBED_RETRY_MS 1000
@@ -25,6 +26,16 @@ keeps_running(const struct updater *updater)
 {
 	return !invocation_has(updater->supervisor.invocation, "once") &&
 	       !updater->supervisor.is_stopped;
+}
+
+static enum rumor_result
+check_operands(struct updater *updater)
+{
+	if (!updater->has_checked &&
+		updater->hooks->check(updater->supervisor.invocation) != RUMOR_OK)
+		supervisor_stop(&updater->supervisor, RUMOR_INVALID);
+	updater->has_checked = true;
+	return updater->supervisor.result;
 }
 
 /* --- after a state loss --- */
@@ -145,8 +156,10 @@ update(struct updater *updater)
 {
 	batch_begin(&updater->batch);
 
-	enum rumor_result result = updater->hooks->prepare(updater->setup.context);
+	enum rumor_result result = check_operands(updater);
 
+	if (result == RUMOR_OK)
+		result = updater->hooks->prepare(updater->setup.context);
 	if (result == RUMOR_OK)
 		result = write_files(updater);
 	if (result == RUMOR_OK && updater->hooks->on_applied != NULL)
@@ -237,6 +250,15 @@ run_connected(struct updater *updater)
 	return result;
 }
 
+static bool
+has_synced(struct rumor *rumor)
+{
+	json_auto_t *info = nullptr;
+
+	return daemon_try(rumor, "server.info", nullptr, &info) == RUMOR_OK &&
+	       field_is_true(info, "synced");
+}
+
 enum rumor_result
 updater_run(struct updater *updater, struct invocation *invocation)
 {
@@ -258,6 +280,9 @@ updater_run(struct updater *updater, struct invocation *invocation)
 	if (result == RUMOR_OK)
 		result = supervisor_connect(
 			&updater->supervisor, invocation->timeout_ms);
+	/* A refusal should not even leave a directory. */
+	if (result == RUMOR_OK && has_synced(invocation->rumor))
+		result = check_operands(updater);
 	if (result == RUMOR_OK && updater->applier == NULL)
 		result = applier_open(invocation, &updater->setup, &updater->applier);
 	if (result == RUMOR_OK)

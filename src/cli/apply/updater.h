@@ -25,8 +25,11 @@
 		.summary = "run PROGRAM at startup only if a file has changed"}
 /* clang-format on */
 
-/* Each gets the context of the applier's setup, and reports its failure. */
+/* Each reports its failure. `context` is that of the applier's setup. */
 struct updater_hooks {
+	/* Validates the operands against the keys, as soon as the node has synced. */
+	enum rumor_result (*check)(const struct invocation *invocation);
+
 	/* Begins the watch, which notes its changes in `batch`. With --once, it waits
 	 * for the first listing until `until_ms`; otherwise that is 0. */
 	enum rumor_result (*start)(void *context, uint64_t until_ms);
@@ -53,6 +56,7 @@ struct updater {
 	bool has_pending; /* changes that could not be applied */
 	uint64_t wake_ms; /* may be set: counts as a change at this time */
 
+	bool has_checked;       /* the operands */
 	bool has_reload_failed; /* the last time */
 	bool needs_reload; /* the program has not run successfully on these files */
 	bool has_reloaded; /* it has just ended, and rows may have come meanwhile */

@@ -234,6 +234,8 @@ run(struct invocation *invocation)
 			: 0,
 		NULL);
 	if (result == RUMOR_OK)
+		result = layers_check_keys(invocation, 0, 1);
+	if (result == RUMOR_OK)
 		result = evaluate(&runner);
 	if (result == RUMOR_OK) {
 		start_program(&runner);

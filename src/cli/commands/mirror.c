@@ -14,6 +14,7 @@
 #include "cli/run/hint.h"
 #include "cli/run/prefix.h"
 #include "cli/run/supervisor.h"
+#include "cli/run/watch_operand.h"
 #include "client/rumor.h"
 #include "os/option.h"
 
@@ -21,38 +22,38 @@ struct mirror {
 	struct invocation *invocation;
 	struct updater updater;
 	struct mirrored_keys keys;
-	bool has_checked_prefix;
 };
 
 /* A prefix that only has no keys yet is no mistake. */
-static void
-check_prefix(const struct mirror *mirror)
+static enum rumor_result
+check_prefix(const struct invocation *invocation)
 {
-	const struct invocation *invocation = mirror->invocation;
-	const char *prefix = mirror->keys.prefix;
+	const char *prefix = invocation->operands[0];
 	const char *directory = invocation->operands[1];
 	const char *slash = strrchr(prefix, '/');
 	const char *leaf = slash != NULL ? slash + 1 : prefix;
-	bool has_keys = mirror->keys.has_seen_key;
+	bool has_keys = prefix_probe(invocation->rumor, prefix) != RUMOR_NEGATIVE;
 	bool is_path =
 		prefix[0] == '/' || prefix[0] == '.' || access(prefix, F_OK) == 0;
 	char *meant = prefix_close(has_keys ? prefix : directory);
+	enum rumor_result result = RUMOR_OK;
 
 	if (has_keys && prefix_is_open(prefix) && leaf[0] != '@' &&
 		prefix_probe(invocation->rumor, meant) == RUMOR_OK)
-		report_note(
-			"warning: the prefix %s has no final slash, so its files go to "
-			"%s/%s/; did you mean %s?",
+		result = report_usage(invocation,
+			"the prefix %s has no final slash, so its files would go to "
+			"%s/%s/; use %s",
 			prefix, directory, leaf, meant);
 	else if (!has_keys && is_path && strchr("./", directory[0]) == NULL &&
 		 prefix_probe(invocation->rumor, meant) == RUMOR_OK)
-		report_note(
-			"warning: no key begins with %s, but some do with %s; put the "
+		result = report_usage(invocation,
+			"no key begins with %s, but some do with %s; put the "
 			"prefix before the directory",
 			prefix, directory);
-	else if (!has_keys && strchr(prefix, '*') == NULL)
-		hint_warn_if_misspelled(invocation, HINT_PREFIX, prefix);
+	else if (!has_keys)
+		result = watch_operand_check_spelling(invocation, HINT_PREFIX, prefix);
 	free(meant);
+	return result;
 }
 
 static bool
@@ -89,9 +90,6 @@ prepare(void *context)
 	struct mirror *mirror = context;
 	const char *former = applier_former_prefix(mirror->updater.applier);
 
-	if (!mirror->has_checked_prefix)
-		check_prefix(mirror);
-	mirror->has_checked_prefix = true;
 	/* This records the source of the files that are about to be written. */
 	(void)updater_must_hold(&mirror->updater, keeps(mirror));
 	if (former == NULL || mirror->keys.has_seen_key || mirror->keys.never_withholds)
@@ -106,7 +104,8 @@ prepare(void *context)
 static enum rumor_result
 run(struct invocation *invocation)
 {
-	static const struct updater_hooks hooks = {.start = start, .prepare = prepare};
+	static const struct updater_hooks hooks = {
+		.check = check_prefix, .start = start, .prepare = prepare};
 	struct mirror mirror = {
 		.invocation = invocation,
 		.updater.hooks = &hooks,
@@ -120,8 +119,11 @@ run(struct invocation *invocation)
 				.context = &mirror,
 			},
 	};
-	enum rumor_result result = updater_run(&mirror.updater, invocation);
+	enum rumor_result result =
+		watch_operand_check_form(invocation, invocation->operands[0]);
 
+	if (result == RUMOR_OK)
+		result = updater_run(&mirror.updater, invocation);
 	if (result == RUMOR_OK && (mirror.keys.has_invalid_name ||
 					  json_object_size(mirror.keys.missing) > 0))
 		result = RUMOR_CONFLICT;

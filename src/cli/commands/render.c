@@ -22,9 +22,7 @@
 #include "cli/exec/services.h"
 #include "cli/exec/template_input.h"
 #include "cli/run/capture.h"
-#include "cli/run/hint.h"
 #include "cli/run/loop.h"
-#include "cli/run/prefix.h"
 #include "cli/run/supervisor.h"
 #include "client/rumor.h"
 #include "format/field.h"
@@ -263,22 +261,11 @@ prepare(void *context)
 	return result;
 }
 
-/* Without --, the words of the program are prefixes, and nothing is ever reloaded. */
-static void
-warn_of_program(const struct invocation *invocation)
+static enum rumor_result
+check_keys(const struct invocation *invocation)
 {
-	for (size_t i = services_are_wanted(invocation) ? 1 : 2;
-		invocation->command_line == NULL && i < invocation->operand_count;
-		i++) {
-		const char *operand = invocation->operands[i];
-
-		if (hint_names_program(operand) &&
-			prefix_probe(invocation->rumor, operand) == RUMOR_NEGATIVE)
-			report_note(
-				"warning: reading keys under %s; to run that program, "
-				"put -- before it",
-				operand);
-	}
+	return layers_check_keys(
+		invocation, 1, services_are_wanted(invocation) ? 1 : 2);
 }
 
 static enum rumor_result
@@ -306,7 +293,6 @@ start(void *context, uint64_t until_ms)
 	};
 	if (services != NULL)
 		render->layers.other = services_watch(services);
-	warn_of_program(render->invocation);
 
 	enum rumor_result result = layers_start(&render->layers, until_ms, path);
 
@@ -355,8 +341,10 @@ directory_of(const char *path, const char *name)
 static enum rumor_result
 run(struct invocation *invocation)
 {
-	static const struct updater_hooks hooks = {
-		.start = start, .prepare = prepare, .on_applied = on_applied};
+	static const struct updater_hooks hooks = {.check = check_keys,
+		.start = start,
+		.prepare = prepare,
+		.on_applied = on_applied};
 	const char *path = invocation->operands[0];
 	const char *slash = strrchr(path, '/');
 	const char *name = slash != NULL ? slash + 1 : path;

@@ -16,8 +16,8 @@
 #include "cli/run/child.h"
 #include "cli/run/hint.h"
 #include "cli/run/loop.h"
-#include "cli/run/prefix.h"
 #include "cli/run/supervisor.h"
+#include "cli/run/watch_operand.h"
 #include "client/rumor.h"
 #include "os/option.h"
 
@@ -86,38 +86,30 @@ write_row(const struct rows *rows, const struct rumor_change *change, FILE *row)
 
 /* --- operands that match nothing --- */
 
-/* A watch on the wrong keys would wait for ever without a word. */
-static void
+static enum rumor_result
 check_operands(const struct watcher *watcher)
 {
 	const struct invocation *invocation = watcher->supervisor.invocation;
 	enum hint_kind kind =
 		invocation_has(invocation, "exact") ? HINT_KEY : HINT_PREFIX;
+	enum rumor_result result = RUMOR_OK;
 
 	if (invocation->operand_count == 1 && watcher->has_found_key)
-		return;
-	for (size_t i = 0; i < invocation->operand_count; i++) {
+		return RUMOR_OK;
+	for (size_t i = 0; i < invocation->operand_count && result == RUMOR_OK; i++) {
 		const char *operand = invocation->operands[i];
 
 		/* A key that is yet to be set may well be named "timeout". */
 		bool is_last_key =
 			kind == HINT_KEY && i + 1 == invocation->operand_count;
 
-		if (watcher->program == NULL &&
-			((i > 0 && !is_last_key) || strchr(operand, '/') != NULL) &&
-			(hint_names_program(operand) ||
-				strncmp(operand, "./", 2) == 0) &&
-			prefix_probe(invocation->rumor, operand) == RUMOR_NEGATIVE) {
-			report_note(
-				"warning: watching keys named %s; to run that program, "
-				"put -- before it",
-				operand);
-			return;
-		}
-		/* The supervisor reports a pattern. */
-		if (strchr(operand, '*') == NULL)
-			hint_warn_if_misspelled(invocation, kind, operand);
+		if ((i > 0 && !is_last_key) || strchr(operand, '/') != NULL)
+			result = watch_operand_check_program(invocation, i, operand);
+		if (result == RUMOR_OK)
+			result =
+				watch_operand_check_spelling(invocation, kind, operand);
 	}
+	return result;
 }
 
 /* --- changes --- */
@@ -133,12 +125,12 @@ on_change(void *context, const struct rumor_change *change)
 
 	if (is_ready && was_ready)
 		batch_note_reconnection(&watcher->batch);
-	if (is_ready && !was_ready)
-		check_operands(watcher);
+	if (is_ready && !was_ready && check_operands(watcher) != RUMOR_OK)
+		supervisor_stop(&watcher->supervisor, RUMOR_INVALID);
 	watcher->has_found_key |= !is_ready;
 	watcher->is_ready |= is_ready;
-	if (watcher->is_once &&
-		(!was_ready || is_ready || watcher->supervisor.is_stopped))
+	if (watcher->supervisor.is_stopped ||
+		(watcher->is_once && (!was_ready || is_ready)))
 		return;
 
 	FILE *stream = mem_open_stream(&row, &row_len);
@@ -253,6 +245,13 @@ run(struct invocation *invocation)
 			"--members takes no PREFIX; put -- before a program");
 	if (invocation_has(invocation, "exact") && invocation->operand_count == 0)
 		return report_usage(invocation, "--exact requires a key");
+	/* A whole key can end in "*", and the daemon refuses an empty one. */
+	for (size_t i = 0;
+		i < invocation->operand_count && !invocation_has(invocation, "exact");
+		i++)
+		if (watch_operand_check_form(invocation, invocation->operands[i]) !=
+			RUMOR_OK)
+			return RUMOR_INVALID;
 	if (invocation->command_line == NULL &&
 		(invocation_has(invocation, "retry") ||
 			invocation_has(invocation, "debounce")))

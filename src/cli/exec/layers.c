@@ -12,24 +12,41 @@
 #include "cli/run/hint.h"
 #include "cli/run/loop.h"
 #include "cli/run/prefix.h"
+#include "cli/run/watch_operand.h"
 #include "release/format/layout.h"
 
 enum rumor_result
 layers_check_arguments(const struct invocation *invocation, size_t first_operand)
 {
-	for (size_t i = first_operand; i < invocation->operand_count; i++) {
-		const char *prefix = invocation->operands[i];
-
-		/* An unset shell variable must not expose all keys. */
-		if (prefix[0] == '\0')
-			return report_usage(invocation, "PREFIX is empty");
-		if (prefix[strlen(prefix) - 1] == '*')
-			return report_usage(invocation,
-				"%s is a prefix, not a pattern; omit the *", prefix);
-	}
+	for (size_t i = first_operand; i < invocation->operand_count; i++)
+		if (watch_operand_check_form(invocation, invocation->operands[i]) !=
+			RUMOR_OK)
+			return RUMOR_INVALID;
 	if (invocation_has_blank(invocation, "require"))
 		return report_usage(invocation, "--require needs a name");
 	return RUMOR_OK;
+}
+
+enum rumor_result
+layers_check_keys(const struct invocation *invocation, size_t first_operand,
+	size_t first_optional)
+{
+	enum rumor_result result = RUMOR_OK;
+
+	for (size_t i = first_operand;
+		i < invocation->operand_count && result == RUMOR_OK; i++) {
+		char *prefix = prefix_close(invocation->operands[i]);
+		bool is_empty =
+			prefix_probe(invocation->rumor, prefix) == RUMOR_NEGATIVE;
+
+		if (is_empty && i >= first_optional)
+			result = watch_operand_check_program(invocation, i, prefix);
+		if (is_empty && result == RUMOR_OK)
+			result = watch_operand_check_spelling(
+				invocation, HINT_PREFIX, prefix);
+		free(prefix);
+	}
+	return result;
 }
 
 /* --- the watch --- */
@@ -113,11 +130,6 @@ layers_start(struct layers *layers, uint64_t until_ms, const char *untouched)
 	if (result == RUMOR_OK)
 		result = supervisor_await_listing(
 			layers->supervisor, until_ms, untouched);
-	if (result == RUMOR_OK &&
-		(layers->prefix_count > 1 || json_object_size(layers->keys) == 0))
-		for (size_t i = 0; i < layers->prefix_count; i++)
-			hint_warn_if_misspelled(
-				invocation, HINT_PREFIX, watch.prefixes[i]);
 	return result;
 }
 

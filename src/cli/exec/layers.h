@@ -48,6 +48,11 @@ struct layer_key {
 enum rumor_result layers_check_arguments(
 	const struct invocation *invocation, size_t first_operand);
 
+/* Validates the prefixes against the keys of a synced node, and reports a failure. From
+ * `first_optional` on, an operand could also be a misplaced program. */
+enum rumor_result layers_check_keys(const struct invocation *invocation,
+	size_t first_operand, size_t first_optional);
+
 /* Begins the watch, and waits for the keys of a synced node; see
  * supervisor_await_listing(). Call layers_fini() in any case. */
 enum rumor_result layers_start(

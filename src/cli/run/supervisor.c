@@ -138,21 +138,6 @@ inspect_watch(struct supervisor *supervisor, enum rumor_result result)
 	explain_wait(supervisor);
 }
 
-/* `watch "a*"` would wait for ever without a word. */
-static void
-note_patterns(const struct rumor_watch *watch)
-{
-	for (size_t i = 0; i < watch->prefix_count; i++) {
-		const char *prefix = watch->prefixes[i];
-		size_t len = strlen(prefix);
-
-		if (len > 0 && prefix[len - 1] == '*') {
-			report_note(
-				"%s is a prefix, not a pattern; omit the *", prefix);
-		}
-	}
-}
-
 enum rumor_result
 supervisor_watch(struct supervisor *supervisor, struct rumor_watch watch)
 {
@@ -160,7 +145,6 @@ supervisor_watch(struct supervisor *supervisor, struct rumor_watch watch)
 	uint64_t until_ms = loop_now() + invocation->timeout_ms;
 	enum rumor_result result;
 
-	note_patterns(&watch);
 	if (watch.context == NULL)
 		watch.context = supervisor->context;
 	watch.block_ms = BLOCK_MS;

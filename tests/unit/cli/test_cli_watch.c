@@ -92,9 +92,10 @@ START_TEST(what_the_daemon_refuses_is_told)
 	ASSERT_RUN(run, 2, "",
 		"rumor: watch: --members takes no PREFIX; put -- before a program (see "
 		"rumor help watch)\n");
-	run = RUN_WITH(ANSWERS(SYNCED, READY A_1), "watch", "--once", "a*");
-	ASSERT_RUN(run, 0, "set\ta\t1\n",
-		"rumor: a* is a prefix, not a pattern; omit the *\n");
+	run = RUN("watch", "a*");
+	ASSERT_RUN(run, 2, "",
+		"rumor: watch: a* is a prefix, not a pattern; omit the * (see rumor "
+		"help watch)\n");
 	run = RUN("watch", "--members", "--keys");
 	ASSERT_RUN(run, 2, "",
 		"rumor: watch: --members and --keys are mutually exclusive (see rumor "
