@@ -52,7 +52,6 @@ def decommission(fleet):
     host = fleet.choose_voter(for_removal=True)
     take_out_of_service(fleet, host)
     with fleet.report.timing("decommission a voter"):
-        host.rumor("wait", "--replicated")
         host.rumor("leave")
         host.await_exit()
         host.erase()
