@@ -47,7 +47,7 @@ check_response(struct state *state, const struct query *query)
 	} else if (query_is_about_self(query)) {
 		catalog_json_write_self(NULL, true, query, "dc1", stream);
 	} else {
-		catalog_publish(&state->catalog, state->now_ms);
+		catalog_publish(&state->catalog);
 		catalog_json_write(&state->catalog, query, "dc1", stream);
 		MUST(catalog_summarize(&state->catalog, query).index != 0);
 	}

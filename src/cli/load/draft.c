@@ -226,8 +226,10 @@ read_prefix(struct draft *draft)
 enum rumor_result
 draft_read(struct draft *draft)
 {
-	enum rumor_result result =
-		draft->is_prefix ? read_prefix(draft) : read_key(draft);
+	if (!draft->is_prefix)
+		return read_key(draft);
+
+	enum rumor_result result = read_prefix(draft);
 
 	if (result == RUMOR_OK && json_object_size(draft->items) == 0 &&
 		load_rules_has_extra_slash(draft->name))
