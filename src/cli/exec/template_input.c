@@ -98,17 +98,13 @@ quote_texts(const char *json)
 	char *quoted;
 	size_t quoted_len;
 	FILE *stream = mem_open_stream(&quoted, &quoted_len);
-	bool is_in_string = false;
 
 	for (size_t len; *json != '\0'; json += len) {
-		bool is_number = !is_in_string && strchr(DIGITS "-", *json) != nullptr;
+		bool is_number;
 
-		len = is_number ? strspn(json, DIGITS "+-.eE") : *json == '\\' ? 2 : 1;
-		is_in_string ^= *json == '"';
-
-		const char *quote = is_number && is_text(json, len) ? "\"" : "";
-
-		fprintf(stream, "%s%.*s%s", quote, (int)len, json, quote);
+		len = load_json_token_len(json, &is_number);
+		fprintf(stream, is_number && is_text(json, len) ? "\"%.*s\"" : "%.*s",
+			(int)len, json);
 	}
 	(void)fclose(stream);
 	return quoted;
