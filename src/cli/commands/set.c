@@ -40,7 +40,7 @@ read_input(struct invocation *invocation, struct buffer *value)
 }
 
 /* Refuses what a failed command or an unset variable gives. For that, echo prints a
- * line end, and jq the line "null". */
+ * line end, and jq "null". */
 static enum rumor_result
 check_not_empty(const struct invocation *invocation)
 {
@@ -52,7 +52,7 @@ check_not_empty(const struct invocation *invocation)
 	if (text == nullptr || invocation_has(invocation, "allow-empty"))
 		return RUMOR_OK;
 
-	bool is_null = is_input && strcmp(text, "null\n") == 0;
+	bool is_null = strcmp(text, "null") == 0 || strcmp(text, "null\n") == 0;
 
 	if (!is_null && strspn(text, "\r\n") < json_string_length(value))
 		return RUMOR_OK;
@@ -245,6 +245,13 @@ read_value(struct invocation *invocation)
 			"%s",
 			(int)name_len, key, key + name_len + 1);
 	}
+	/* As in `while read k v; do rumor set $k $v; done <FILE`, with an empty v. */
+	if (lseek(STDIN_FILENO, 0, SEEK_CUR) > 0)
+		return report_usage(invocation,
+			"no value for %s, and a script or loop is reading standard "
+			"input; "
+			"quote the variable, or pipe the rest of the input through cat",
+			key);
 	buffer_init(&value, 0);
 
 	enum rumor_result result = read_input(invocation, &value);
