@@ -9,6 +9,7 @@
 
 #include "base/mem.h"
 #include "base/now.h"
+#include "base/bytes.h"
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
 #include "cli/args/report.h"
@@ -229,14 +230,43 @@ hold(struct contender *contender, unsigned id)
 
 /* --- the command --- */
 
-static bool
-switches_user(const char *program)
+/* Returns the name that a program has among these, or NULL. */
+static const char *
+find_name(const char *const *names, const char *program, size_t len)
 {
-	const char *slash = strrchr(program, '/');
+	const char *slash = memrchr(program, '/', len);
 	const char *name = slash != nullptr ? slash + 1 : program;
+	struct bytes wanted = bytes_of(name, len - (size_t)(name - program));
 
-	return strcmp(name, "sudo") == 0 || strcmp(name, "su") == 0 ||
-	       strcmp(name, "doas") == 0 || strcmp(name, "pkexec") == 0;
+	while (*names != nullptr && !bytes_equal(bytes_of_string(*names), wanted))
+		names++;
+	return *names;
+}
+
+/* Returns the name of a program that switches the user, if the command line runs one
+ * directly or through a wrapper. */
+static const char *
+find_user_switch(char *const *command_line)
+{
+	static const char *const switches[] = {"sudo", "su", "doas", "pkexec", nullptr};
+	static const char *const wrappers[] = {"bash", "chrt", "dash", "env", "flock",
+		"ionice", "nice", "nohup", "setsid", "sh", "stdbuf", "taskset", "time",
+		"timeout", nullptr};
+	const char *program = command_line[0];
+	const char *found = find_name(switches, program, strlen(program));
+
+	if (find_name(wrappers, program, strlen(program)) == nullptr)
+		return found;
+	for (char *const *argument = command_line + 1; *argument != nullptr;
+		argument++) {
+		for (const char *at = *argument; *at != '\0' && found == nullptr;) {
+			size_t len = strcspn(at, " \t\n;&|(");
+
+			found = find_name(switches, at, len);
+			at += len + (at[len] != '\0');
+		}
+	}
+	return found;
 }
 
 static enum rumor_result
@@ -244,17 +274,18 @@ check_arguments(const struct invocation *invocation)
 {
 	uint64_t lease_ms =
 		invocation_number(invocation, "lease_ms", RUMOR_LOCK_LEASE_MS_MAX);
+	const char *user_switch = find_user_switch(invocation->command_line);
 
 	if (field_count(invocation->params, "limit") > RUMOR_LOCK_LIMIT_MAX)
 		return report_usage(invocation, "--limit must be from 1 to %d",
 			RUMOR_LOCK_LIMIT_MAX);
 	if (lease_ms < RUMOR_LOCK_LEASE_MS_MIN || lease_ms > RUMOR_LOCK_LEASE_MS_MAX)
 		return report_usage(invocation, "--lease must be from 5s to 15s");
-	if (geteuid() != 0 && switches_user(invocation->command_line[0]))
+	if (geteuid() != 0 && user_switch != nullptr)
 		return report_usage(invocation,
 			"only root can stop what %s starts if the lock is lost; "
 			"run sudo rumor lock KEY -- PROGRAM instead",
-			invocation->command_line[0]);
+			user_switch);
 	return RUMOR_OK;
 }
 
