@@ -219,6 +219,14 @@ conf_assign(struct conf *conf, const struct conf_key *key, const char *text, boo
 		free(value);
 		return;
 	}
+	/* The keys of an earlier list may be secrets. */
+	if (key->type == CONF_PREFIXES && !adds && source->text != nullptr &&
+		source->text[0] != '\0' && strcmp(source->text, value) != 0)
+		conf_tell(conf, LOG_ERR,
+			"%s: %s: `=` drops the list of %s; use `+=` to keep it, or "
+			"remove "
+			"it there",
+			origin, key->name, source->origin);
 	free(source->text);
 	free(source->origin);
 	*source = (struct conf_source){value, mem_copy_string(origin)};

@@ -107,6 +107,9 @@ rule_parse(const char *text, struct control_rule *ret_rule, char *reason)
 	else if (rule.denies && rule.prefix[0] != '\0' &&
 		 rule.prefix[strlen(rule.prefix) - 1] == '*')
 		wrong = "has a pattern, which would deny nothing; omit the `*`";
+	else if (rule.denies && rule.prefix[0] != '\0' &&
+		 strchr(";]", rule.prefix[strlen(rule.prefix) - 1]) != nullptr)
+		wrong = "ends in punctuation, so it would deny nothing; remove that";
 	if (wrong != NULL) {
 		snprintf(reason, CONF_REASON_SIZE, "`%.60s` %s", text, wrong);
 		return ERR_INVALID;

@@ -218,6 +218,11 @@ add_prefix(void *list, const char *item, char *reason)
 	if (item[strlen(item) - 1] == '*')
 		return refuse(reason,
 			SHOWN " must be a prefix, not a pattern; omit the `*`", item);
+	if (strchr(";]", item[strlen(item) - 1]) != nullptr ||
+		strstr(item, "/ ") != nullptr)
+		return refuse(reason,
+			SHOWN " is not one prefix; write a list as { \"a/\", \"b/\" }",
+			item);
 	if (prefixes->count == CONF_PREFIX_COUNT_MAX)
 		return refuse(reason, "more than %d items", CONF_PREFIX_COUNT_MAX);
 	prefixes->items[prefixes->count++] = item;

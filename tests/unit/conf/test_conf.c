@@ -383,6 +383,28 @@ START_TEST(a_dropped_grant_is_a_warning_and_a_denial_an_error)
 }
 END_TEST
 
+static const char *const vain_protections[] = {
+	"history { exclude = secret/ } history { exclude = token/ }",
+	"history { exclude = 'secret/ token/' }",
+	"history { exclude = [secret/] }",
+	"history { exclude = 'secret/;' }",
+	"control { rules = 'all deny secret/;' }",
+};
+
+START_TEST(a_protection_without_effect_is_an_error)
+{
+	conf_read(conf, "a", vain_protections[_i]);
+	ck_assert_int_eq(conf_check(conf), ERR_INVALID);
+}
+END_TEST
+
+START_TEST(exclusions_can_be_repeated_and_extended)
+{
+	conf_read(conf, "a", "history { exclude = a/ exclude = a/ exclude += 'b c/' }");
+	ck_assert_int_eq(conf_check(conf), ERR_OK);
+}
+END_TEST
+
 START_TEST(an_audit_needs_its_level)
 {
 	ck_assert(set("control.audit=true"));
@@ -428,6 +450,9 @@ main(void)
 	tcase_add_test(tcase, nothing_is_open_to_all_without_a_read_only_socket);
 	tcase_add_loop_test(tcase, a_dropped_grant_is_a_warning_and_a_denial_an_error,
 		0, countof(later_rules));
+	tcase_add_loop_test(tcase, a_protection_without_effect_is_an_error, 0,
+		countof(vain_protections));
+	tcase_add_test(tcase, exclusions_can_be_repeated_and_extended);
 	tcase_add_test(tcase, an_audit_needs_its_level);
 	tcase_add_test(tcase, nothing_is_freed_safely);
 	return run_suite(suite);
