@@ -9,11 +9,13 @@
 
 #include "base/bytes.h"
 #include "base/mem.h"
+#include "base/timestamp.h"
 #include "cli/args/report.h"
 #include "cli/run/daemon.h"
 #include "format/field.h"
 #include "os/clock.h"
 
+#define CUT_OFF "this node may be cut off (see rumor status)"
 #define LOST_STATE "seems to be from a lost state or another cluster"
 
 static void
@@ -61,12 +63,28 @@ backup_read(struct backup *backup, enum load_format format, const char *prefix,
 	load_entries_init(&backup->entries);
 	if (file == nullptr)
 		return RUMOR_OK;
+
+	struct stat file_status;
+
+	if (fstat(fileno(file), &file_status) == 0)
+		backup->written_ms = (uint64_t)file_status.st_mtim.tv_sec * 1000 +
+				     (uint64_t)file_status.st_mtim.tv_nsec / 1'000'000;
 	backup->rules.node = field_text(json_object_get(status, "node"), "name");
 	parse(backup, file, FORMAT_DUMP, "");
 	if (format != FORMAT_DUMP && fseek(file, 0, SEEK_SET) == 0)
 		parse(backup, file, format, prefix);
 	(void)fclose(file);
 	return RUMOR_OK;
+}
+
+/* Whether the time in a field is not after that of the file. */
+static bool
+precedes_file(const struct backup *backup, const json_t *object, const char *field)
+{
+	uint64_t time_ms = 0;
+
+	(void)timestamp_parse(field_text(object, field), &time_ms);
+	return time_ms <= backup->written_ms;
 }
 
 void
@@ -78,16 +96,25 @@ backup_compare(struct backup *backup, const json_t *item)
 	if (entry == nullptr)
 		return;
 
+	bool is_same = entry_has_value(entry, item);
+
+	backup->found_count++;
+	backup->same_count += is_same;
+	/* An export has no versions, so only its time tells of them. */
+	if (backup->state_id == nullptr) {
+		bool is_older = precedes_file(backup, item, "modified");
+
+		backup->shares_write |= is_older && is_same;
+		backup->is_behind |= is_older && !is_same;
+		return;
+	}
+
 	/* Versions are hexadecimal digits of one length. */
 	int order = strcmp(
 		field_text(item, "version"), (const char *)entry->item.version.data);
 
-	backup->found_count++;
 	backup->shares_write |= order == 0;
-	if (entry_has_value(entry, item))
-		backup->same_count++;
-	else
-		backup->is_behind |= order < 0;
+	backup->is_behind |= order < 0 && !is_same;
 }
 
 /* The ID of a state is that of its node, unless the node has been renamed. */
@@ -105,26 +132,6 @@ find_member(struct invocation *invocation, const char *id, bool *is_found)
 	return result;
 }
 
-/* An export names no state. But it may be older than this one, and have more keys than
- * were ever deleted here. */
-static bool
-is_lost_export(const struct backup *backup, const json_t *status)
-{
-	uint64_t uptime_ms = field_count(json_object_get(status, "node"), "uptime_ms");
-	size_t absent_count = backup->entries.tree.count - backup->found_count;
-	struct stat file;
-
-	if (absent_count <= field_count(status, "tombstones") ||
-		field_is_true(status, "synced_from_peer") ||
-		stat(backup->path, &file) != 0)
-		return false;
-
-	uint64_t written_ms = (uint64_t)file.st_mtim.tv_sec * 1000 +
-			      (uint64_t)file.st_mtim.tv_nsec / 1'000'000;
-
-	return written_ms + uptime_ms < clock_wall_ms();
-}
-
 static enum rumor_result
 refuse(const struct backup *backup, const char *cause)
 {
@@ -132,6 +139,20 @@ refuse(const struct backup *backup, const char *cause)
 		"%s was not replaced: it has values that this node lacks, and %s; "
 		"move it aside, and load it if you need them",
 		backup->path, cause);
+}
+
+/* An export names neither its state nor its prefix, and is often just a program's
+ * input. So it is kept only on evidence. */
+static enum rumor_result
+check_export(const struct backup *backup, const json_t *status)
+{
+	if (daemon_may_be_cut_off(status) &&
+		(backup->is_behind || backup->found_count < backup->entries.tree.count))
+		return refuse(backup, CUT_OFF);
+	if (backup->shares_write || backup->is_behind ||
+		precedes_file(backup, json_object_get(status, "node"), "state_created"))
+		return RUMOR_OK;
+	return refuse(backup, LOST_STATE);
 }
 
 enum rumor_result
@@ -144,15 +165,14 @@ backup_check(const struct backup *backup, struct invocation *invocation,
 	if (backup->same_count == count && !backup->is_damaged)
 		return RUMOR_OK;
 	if (id == nullptr)
-		return is_lost_export(backup, status) ? refuse(backup, LOST_STATE)
-						      : RUMOR_OK;
+		return check_export(backup, status);
 	if (backup->is_behind)
 		return refuse(backup, "they are newer than those here");
 	if (strcmp(id, field_text(json_object_get(status, "node"), "state_id")) == 0 ||
 		(id[0] == '\0' && backup->shares_write))
 		return RUMOR_OK;
 	if (daemon_may_be_cut_off(status))
-		return refuse(backup, "this node may be cut off (see rumor status)");
+		return refuse(backup, CUT_OFF);
 
 	/* A salvaged state shares writes too, and only peers repair its losses. */
 	bool has_peers = field_count(json_object_get(status, "members"), "alive") > 1;

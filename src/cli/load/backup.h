@@ -21,6 +21,7 @@ struct backup {
 	const char *prefix; /* which the names in the file lack */
 	struct load_rules rules;
 	struct load_entries entries; /* those that `load` could restore on this node */
+	uint64_t written_ms;         /* of the file */
 	char *state_id;              /* NULL unless the file is a dump; "" before 0.3 */
 	size_t found_count;          /* of the entries whose key this node has */
 	size_t same_count;           /* with the same value */

@@ -25,6 +25,7 @@ struct control;
 /* The state of the storage. */
 struct disk {
 	struct bytes state_id; /* unlike the node id, it survives a rename */
+	uint64_t created_ms;   /* of the state, in Unix time; 0 if before release 0.8 */
 	const char *path;      /* of the folder; NULL when nothing is kept */
 	bool failing;          /* the disk refuses */
 	const char *reason;    /* why it does; "" when it does not */

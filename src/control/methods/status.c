@@ -55,6 +55,8 @@ write_node(const struct figures *figures, struct reply *reply)
 	reply_text(reply, "name", status->name);
 	reply_hex(reply, "id", bytes_of(status->id, sizeof(status->id)));
 	reply_hex(reply, "state_id", figures->disk.state_id);
+	if (figures->disk.created_ms != 0)
+		reply_time(reply, "state_created", figures->disk.created_ms);
 	reply_text(reply, "address", address_format(&status->address, address));
 	reply_word(reply, "start", status->start);
 	reply_text(reply, "cluster", status->cluster);

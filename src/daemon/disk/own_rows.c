@@ -20,6 +20,7 @@
 
 #define IDENTITY_KEY "identity"
 #define FORMER_NAME_KEY "former-name"
+#define CREATED_KEY "created"
 #define CLUSTER_KEY "cluster"
 #define CLOCK_KEY "clock"
 #define STATE_ID_KEY "state-id"
@@ -61,7 +62,10 @@ own_rows_put(struct persistence *persistence)
 	uint8_t init = (uint8_t)node_init_state(persistence->node);
 	uint8_t data[NODE_ID_SIZE + 8 + NODE_NAME_LEN_MAX];
 	struct writer writer = writer_of(data, sizeof(data));
+	uint8_t time[8];
+	struct writer created = writer_of(time, sizeof(time));
 
+	write_u64(&created, persistence->created_ms);
 	write_raw(&writer, bytes_of(identity->id, NODE_ID_SIZE));
 	write_u64(&writer, identity->former);
 	write_raw(&writer, bytes_of_string(persistence->name));
@@ -70,6 +74,7 @@ own_rows_put(struct persistence *persistence)
 	clock.boot_ms = persistence->now.mono_us / MS_US;
 	clock.up_ms = node_up_ms(persistence->node);
 	put_own(persistence, IDENTITY_KEY, writer_bytes(&writer));
+	put_own(persistence, CREATED_KEY, writer_bytes(&created));
 	if (persistence->has_former_name)
 		put_own(persistence, FORMER_NAME_KEY,
 			bytes_of_string(persistence->former_name));
@@ -104,6 +109,14 @@ own_rows_new_state_id(uint8_t id[NODE_ID_SIZE])
 		.key = bytes_of_string(STATE_ID_KEY),
 		.value = bytes_of(id, NODE_ID_SIZE),
 	};
+}
+
+static uint64_t
+read_time(struct bytes row)
+{
+	struct reader reader = reader_of(row);
+
+	return read_u64(&reader);
 }
 
 static enum err
@@ -232,6 +245,7 @@ own_rows_read(struct persistence *persistence, char reason[STORAGE_REASON_SIZE])
 	struct writer former =
 		writer_of((uint8_t *)persistence->former_name, NODE_NAME_LEN_MAX);
 	uint64_t provisional_ms = 0;
+	uint64_t created_ms = 0;
 	enum err err = ERR_OK;
 	struct row row;
 
@@ -240,6 +254,8 @@ own_rows_read(struct persistence *persistence, char reason[STORAGE_REASON_SIZE])
 			err = read_identity(persistence, row.value);
 		else if (bytes_equal(row.key, bytes_of_string(FORMER_NAME_KEY)))
 			write_raw(&former, row.value);
+		else if (bytes_equal(row.key, bytes_of_string(CREATED_KEY)))
+			created_ms = read_time(row.value);
 		else if (bytes_equal(row.key, bytes_of_string(CLOCK_KEY)))
 			err = read_clock(persistence, row.value);
 		else if (bytes_equal(row.key, bytes_of_string(INIT_KEY)))
@@ -257,6 +273,8 @@ own_rows_read(struct persistence *persistence, char reason[STORAGE_REASON_SIZE])
 	if (err != ERR_OK || cluster.failed)
 		return own_rows_refuse(persistence, reason);
 	persistence->has_former_name = former.len > 0;
+	if (persistence->name[0] != '\0')
+		persistence->created_ms = created_ms;
 	persistence->was_provisional = persistence->has_provisional_row &&
 				       provisional_ms == persistence->stale_since_ms;
 	/* Releases 0.1 and 0.2 saved none, and clients use their node id instead. */

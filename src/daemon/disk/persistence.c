@@ -85,6 +85,7 @@ persistence_open(
 		.conf = conf,
 		.path = conf->storage.path,
 		.identity = identity_new(),
+		.created_ms = now.wall_ms,
 		.clock = clock_row_at(now),
 	};
 	memcpy(persistence->state_id, persistence->identity.id, NODE_ID_SIZE);
@@ -595,11 +596,14 @@ persistence_disk(const struct persistence *persistence, struct disk *ret_disk)
 	const struct storage_state *state = &persistence->state;
 	struct bytes state_id = bytes_of(persistence->state_id, NODE_ID_SIZE);
 
-	*ret_disk = (struct disk){.state_id = state_id, .reason = state->reason};
+	*ret_disk = (struct disk){.state_id = state_id,
+		.created_ms = persistence->created_ms,
+		.reason = state->reason};
 	if (persistence->storage == NULL)
 		return;
 	*ret_disk = (struct disk){
 		.state_id = state_id,
+		.created_ms = persistence->created_ms,
 		.path = persistence->path,
 		.failing = state->failing,
 		.reason = state->reason,

@@ -40,6 +40,7 @@ struct persistence {
 	/* What the state said at the start. */
 	struct identity identity;
 	uint8_t state_id[NODE_ID_SIZE];   /* the first node id that the state had */
+	uint64_t created_ms;              /* see struct disk */
 	char name[NODE_NAME_LEN_MAX + 1]; /* "" if there was no state */
 	char former_name[NODE_NAME_LEN_MAX + 1]; /* "" once the renaming is done */
 	bool has_former_name;                    /* or had one, so its row is written */
