@@ -118,7 +118,7 @@ check_unquoted(const char *value, struct env_line line)
 	if (is_one_of(value[0], "{["))
 		return NULL;
 	if (value[0] == '`' || strchr(value, '`') != strrchr(value, '`'))
-		return "backticks are a command in sh, and quotes in Node; use \" or '";
+		return "backticks are a command in sh, and quotes in Node; use '";
 	if (value[0] == '$' && is_one_of(value[1], "'\""))
 		return "$'...' and $\"...\" are not supported; use double quotes";
 	if (line.is_exported && is_one_of(value[0], "(~"))

@@ -183,8 +183,13 @@ read_quoted(struct reader *reader)
 	struct load_source *source = &reader->parser->source;
 	char quote = *reader->at++;
 	const char *start = reader->at;
+	size_t backtick_count = 0;
 
 	while (*reader->at != quote && !reader->is_too_long) {
+		if (quote == '"' && *reader->at == '`' && ++backtick_count == 2)
+			reader->refusal =
+				"sh runs the text in backticks; put the value in "
+				"single quotes if it is meant literally";
 		if (*reader->at == '\0')
 			return load_source_fail(source, source->line,
 				"missing closing quote (%c)", quote);

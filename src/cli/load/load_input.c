@@ -195,21 +195,24 @@ report_error(const struct reading *reading)
 		result, "%s:%" PRIu64 ": %s", name, source->error_line, source->error);
 }
 
-/* Only a dump can say that a prefix has no keys. Elsewhere that is more likely a failed
- * export, or a wrong prefix. */
+/* Only a dump of other keys, or a bare trailer, can say that a prefix has no keys.
+ * Elsewhere that is more likely a failed export, or a wrong prefix. */
 static enum rumor_result
 check_mirror_has_keys(const struct reading *reading)
 {
 	const struct load_input *input = reading->input;
 	const struct load_parser *parser = reading->parser;
+	bool has_others = reading->outside_count > 0;
 
-	if (input->entries.tree.count > 0 || parser->has_header ||
-		(parser->has_end && reading->outside_count == 0))
+	if (input->entries.tree.count > 0 ||
+		(parser->has_header ? parser->item_count > 0
+				    : parser->has_end && !has_others))
 		return RUMOR_OK;
 	return report(RUMOR_INVALID,
-		"%s has no key under %s, so --mirror would remove all such keys%s",
+		"%s has no key under %s, so --mirror would remove all such keys; %s",
 		input->name, input->mirror,
-		reading->outside_count > 0 ? "; use --prefix to prepend a prefix" : "");
+		has_others ? "use --prefix to prepend a prefix"
+			   : "if you mean that, use rumor del --prefix");
 }
 
 static enum rumor_result
