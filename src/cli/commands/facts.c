@@ -196,7 +196,10 @@ finish(struct invocation *invocation, const struct facts *facts)
 		write_aggregate(facts);
 	if (!invocation_has(invocation, "quiet"))
 		report_others(invocation, facts);
-	return RUMOR_OK;
+	output_flush();
+	/* Unlike the rows, a number does not show which members it lacks. */
+	return facts->aggregate != AGGREGATE_COUNT ? daemon_check_contact(invocation)
+						   : RUMOR_OK;
 }
 
 static enum rumor_result

@@ -248,6 +248,9 @@ run(struct invocation *invocation)
 	/* A node that has just started is about to learn what it has missed. */
 	if (result == RUMOR_OK)
 		result = wait_for_sync(invocation);
+	/* Its last change may not be the cluster's. */
+	if (result == RUMOR_OK && !invocation_has(invocation, "force"))
+		result = daemon_check_contact(invocation);
 	if (result == RUMOR_OK)
 		result = history_read_covered(
 			invocation, "history.plan", take_page, &revert);
@@ -275,7 +278,7 @@ static const struct option_entry options[] = {
 	{.name = "dry-run",
 		.letter = 'n',
 		.summary = "only print what would be written"},
-	{"force", NULL, "restore what is known despite gaps and conflicts",
+	{"force", NULL, "restore what is known: with gaps, conflicts, or cut off",
 		.param = "force"},
 	OPTION_JSON,
 	{0},
