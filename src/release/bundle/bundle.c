@@ -222,19 +222,27 @@ bundle_file_equal(const struct bundle_file *a, const struct bundle_file *b)
 }
 
 bool
-bundle_has_same_files(const struct bundle *a, const struct bundle *b)
+bundle_has_same_files(const struct bundle *a, const struct bundle *b, unsigned ignored)
 {
 	const char *name;
 	json_t *mode;
 
 	if (a->file_count != b->file_count)
 		return false;
-	for (size_t i = 0; i < a->file_count; i++)
-		if (!bundle_file_equal(&a->files[i], &b->files[i]))
+	for (size_t i = 0; i < a->file_count; i++) {
+		struct bundle_file file = b->files[i];
+
+		file.mode = (file.mode & ~ignored) | (a->files[i].mode & ignored);
+		if (!bundle_file_equal(&a->files[i], &file))
 			return false;
+	}
 	json_object_foreach(a->directories, name, mode)
 	{
-		if (!bundle_directory_equal(a, b, name))
+		int difference =
+			(int)json_integer_value(mode) ^ bundle_directory_mode(b, name);
+
+		if (!bundle_directory_equal(a, b, name) &&
+			((unsigned)difference & ~ignored) != 0)
 			return false;
 	}
 	return true;

@@ -80,7 +80,10 @@ int bundle_directory_mode(const struct bundle *bundle, const char *name);
 bool bundle_directory_equal(
 	const struct bundle *a, const struct bundle *b, const char *name);
 bool bundle_file_equal(const struct bundle_file *a, const struct bundle_file *b);
-bool bundle_has_same_files(const struct bundle *a, const struct bundle *b);
+
+/* The modes may differ in the bits `ignored`. */
+bool bundle_has_same_files(
+	const struct bundle *a, const struct bundle *b, unsigned ignored);
 
 /* Returns a hash of the files alone. */
 struct sha256 bundle_hash_files(const struct bundle *bundle);

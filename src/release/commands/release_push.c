@@ -98,11 +98,14 @@ make_bundle(const struct pusher *pusher, struct bundle *bundle, char **ret_text)
 					     : bundle_refuse_size(directory, size_max);
 }
 
+/* In which two checkouts of one commit commonly differ. Another mode may be the fix. */
+#define UMASK_MODES 0022
+
 /* Returns RUMOR_NEGATIVE unless that release has the files of the bundle. Reports a
  * failure. */
 static enum rumor_result
 match_files(const struct pusher *pusher, const struct sha256 *digest,
-	const struct bundle *bundle)
+	const struct bundle *bundle, unsigned ignored_modes)
 {
 	struct bundle other = {};
 	enum rumor_result result =
@@ -110,7 +113,7 @@ match_files(const struct pusher *pusher, const struct sha256 *digest,
 			? repository_find_bundle(&pusher->repository, digest, &other)
 			: RUMOR_NEGATIVE;
 
-	if (result == RUMOR_OK && !bundle_has_same_files(&other, bundle))
+	if (result == RUMOR_OK && !bundle_has_same_files(&other, bundle, ignored_modes))
 		result = RUMOR_NEGATIVE;
 	bundle_fini(&other);
 	return result;
@@ -154,14 +157,15 @@ check_rollbacks(const struct pusher *pusher, const struct bundle *bundle)
 	if (!sha256_is_set(&history.stable))
 		return RUMOR_OK;
 
-	enum rumor_result result = match_files(pusher, &history.stable, bundle);
+	enum rumor_result result =
+		match_files(pusher, &history.stable, bundle, UMASK_MODES);
 
 	/* Of several releases with these files, the latest decides. */
 	for (size_t i = 0; i < history.previous_count && result == RUMOR_NEGATIVE;
 		i++) {
 		const struct sha256 *digest = &history.previous[i].digest;
 
-		result = match_files(pusher, digest, bundle);
+		result = match_files(pusher, digest, bundle, UMASK_MODES);
 		if (result != RUMOR_OK)
 			continue;
 		result = find_rollback(repository, &history, i);
@@ -249,7 +253,7 @@ push_bundle(struct pusher *pusher, const struct bundle *bundle, const char *text
 			       !invocation_has(invocation, "replace") &&
 			       !invocation_has(invocation, "force");
 	enum rumor_result result = match_files(pusher,
-		keeps_candidate ? &control->candidate : &control->stable, bundle);
+		keeps_candidate ? &control->candidate : &control->stable, bundle, 0);
 
 	if (result == RUMOR_OK)
 		return keeps_candidate ? resume_push(pusher) : rollout_confirm(pusher);
