@@ -9,6 +9,7 @@ struct invocation {
 	const struct command *command;
 	const char **operands;
 	size_t operand_count;
+	size_t early_count;        /* of the operands that precede the last option */
 	char *const *command_line; /* the program to run, from the words after --; it
 				      ends with NULL. NULL if there is no -- */
 	const char *displaced; /* an operand after --, where a program could stand */

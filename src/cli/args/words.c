@@ -272,6 +272,7 @@ read_words(struct invocation *invocation, char *const *words)
 		} else {
 			char *const *first = at;
 
+			invocation->early_count = invocation->operand_count;
 			parser.next = (size_t)(at - words);
 			result = read_word(invocation, &parser);
 			at = words + parser.next - 1;

@@ -264,8 +264,11 @@ prepare(void *context)
 static enum rumor_result
 check_keys(const struct invocation *invocation)
 {
-	return layers_check_keys(
-		invocation, 1, services_are_wanted(invocation) ? 1 : 2);
+	size_t needed = services_are_wanted(invocation) ? 1 : 2;
+
+	/* A program would follow the options. */
+	return layers_check_keys(invocation, 1,
+		invocation->early_count > needed ? invocation->early_count : needed);
 }
 
 static enum rumor_result
