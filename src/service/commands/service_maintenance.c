@@ -248,6 +248,11 @@ disable(struct target *target)
 		result = read_members(target, states);
 	if (result == RUMOR_OK && strcmp(field_text(states, target->node), "dead") == 0)
 		result = judge_dead_node(target);
+	if (result == RUMOR_OK && strcmp(field_text(states, target->node), "left") == 0)
+		report_note("%s is stopped; if it has been renamed, disable it under "
+			    "its new "
+			    "name",
+			target->node);
 	return result;
 }
 
