@@ -12,6 +12,7 @@
 #include "cli/args/report.h"
 #include "cli/run/daemon.h"
 #include "cli/run/loop.h"
+#include "cli/run/prefix.h"
 
 #define HOLD_ADVICE "run with --no-hold"
 
@@ -114,6 +115,25 @@ take_key(
 	note_change(keys);
 }
 
+/* An open prefix names one key, so that "blog" does not publish "blog-db/password".
+ * Stops the command if it was evidently meant to select more. */
+static bool
+is_selected(struct mirrored_keys *keys, const char *key, const char *name)
+{
+	if (!prefix_is_one_key(keys->prefix))
+		return prefix_covers(keys->prefix, key);
+	if (strcmp(name, keys->prefix + keys->skipped_len) == 0)
+		return true;
+	if (!keys->supervisor->is_stopped &&
+		(prefix_covers(keys->prefix, key) ||
+			ledger_owns(applier_ledger(keys->applier), name)))
+		supervisor_stop(keys->supervisor,
+			report_usage(keys->supervisor->invocation,
+				"%s means one key, and not %s; " MIRRORED_KEYS_ADVICE,
+				keys->prefix, key));
+	return false;
+}
+
 static void
 on_change(void *context, const struct rumor_change *change)
 {
@@ -126,6 +146,8 @@ on_change(void *context, const struct rumor_change *change)
 
 	const char *name = name_of(keys, change->key);
 
+	if (!is_selected(keys, change->key, name))
+		return;
 	if (file_name_is_valid(name) && change->kind == RUMOR_SET) {
 		take_key(keys, change, name);
 	} else if (file_name_is_valid(name)) {

@@ -11,6 +11,8 @@
 #include "cli/run/supervisor.h"
 #include "client/rumor.h"
 
+#define MIRRORED_KEYS_ADVICE "for several, end the prefix with one of /._-:"
+
 /*
  * Watches a prefix for `rumor mirror`, turns its keys into the applier's set of files,
  * and collects the rows for the program.

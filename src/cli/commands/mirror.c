@@ -30,20 +30,19 @@ check_prefix(const struct invocation *invocation)
 {
 	const char *prefix = invocation->operands[0];
 	const char *directory = invocation->operands[1];
-	const char *slash = strrchr(prefix, '/');
-	const char *leaf = slash != NULL ? slash + 1 : prefix;
 	bool has_keys = prefix_probe(invocation->rumor, prefix) != RUMOR_NEGATIVE;
 	bool is_path =
 		prefix[0] == '/' || prefix[0] == '.' || access(prefix, F_OK) == 0;
 	char *meant = prefix_close(has_keys ? prefix : directory);
 	enum rumor_result result = RUMOR_OK;
 
-	if (has_keys && prefix_is_open(prefix) && leaf[0] != '@' &&
-		prefix_probe(invocation->rumor, meant) == RUMOR_OK)
+	if (has_keys && prefix_is_one_key(prefix) &&
+		(prefix_probe(invocation->rumor, meant) == RUMOR_OK ||
+			key_probe(invocation->rumor, prefix) == RUMOR_NEGATIVE))
 		result = report_usage(invocation,
-			"the prefix %s has no final slash, so its files would go to "
-			"%s/%s/; use %s",
-			prefix, directory, leaf, meant);
+			"without a final slash, %s means one "
+			"key; " MIRRORED_KEYS_ADVICE,
+			prefix);
 	else if (!has_keys && is_path && strchr("./", directory[0]) == NULL &&
 		 prefix_probe(invocation->rumor, meant) == RUMOR_OK)
 		result = report_usage(invocation,

@@ -29,16 +29,10 @@ open_probe(const struct invocation *invocation)
 static enum rumor_result
 probe(struct rumor *rumor, enum hint_kind kind, const char *text)
 {
-	json_auto_t *item = nullptr;
-
 	if (rumor == NULL || strcmp(rumor_error_reason(rumor), "timeout") == 0 ||
 		strcmp(rumor_error_reason(rumor), "not_ready") == 0)
 		return RUMOR_UNREACHABLE;
-	if (kind == HINT_PREFIX)
-		return prefix_probe(rumor, text);
-
-	return probe_result(
-		daemon_try(rumor, "kv.get", json_pack("{ss}", "key", text), &item));
+	return kind == HINT_PREFIX ? prefix_probe(rumor, text) : key_probe(rumor, text);
 }
 
 static bool

@@ -32,6 +32,13 @@ prefix_is_open(const char *prefix)
 	       !prefix_is_separator(prefix[strlen(prefix) - 1]);
 }
 
+bool
+prefix_is_one_key(const char *prefix)
+{
+	return prefix_is_open(prefix) &&
+	       (prefix[0] != '@' || strchr(prefix, '/') != nullptr);
+}
+
 char *
 prefix_close(const char *prefix)
 {
@@ -142,6 +149,15 @@ prefix_probe(struct rumor *rumor, const char *prefix)
 		prefix_list_children(rumor, prefix, NULL, note_child, &has_keys);
 
 	return probe_result(result == RUMOR_OK && !has_keys ? RUMOR_NEGATIVE : result);
+}
+
+enum rumor_result
+key_probe(struct rumor *rumor, const char *key)
+{
+	json_auto_t *item = nullptr;
+
+	return probe_result(
+		daemon_try(rumor, "kv.get", json_pack("{ss}", "key", key), &item));
 }
 
 enum rumor_result

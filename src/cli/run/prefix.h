@@ -14,6 +14,9 @@ bool prefix_is_separator(char character);
 /* Whether the prefix ends within a name, as "app" does, which also matches "apple". */
 bool prefix_is_open(const char *prefix);
 
+/* Whether it is also a valid key, unlike "@web1". */
+bool prefix_is_one_key(const char *prefix);
+
 /* Returns the prefix, with a final slash if it is open; free() it. */
 char *prefix_close(const char *prefix);
 
@@ -38,6 +41,9 @@ enum rumor_result prefix_list_children(struct rumor *rumor, const char *prefix,
 /* Returns RUMOR_OK if a key has the prefix, RUMOR_NEGATIVE if this user can see none,
  * or a failure, which it does not report. */
 enum rumor_result prefix_probe(struct rumor *rumor, const char *prefix);
+
+/* The same for a whole key. */
+enum rumor_result key_probe(struct rumor *rumor, const char *key);
 
 /* For a read that only asks whether something exists: turns the refusal of a name that
  * is invalid, or hidden from this user, into RUMOR_NEGATIVE. */
