@@ -79,7 +79,8 @@ DOCUMENTS = README.md CONTRIBUTING.md SECURITY.md examples/README.md \
 	docs/decisions/0037-lossy-hosts.md \
 	docs/decisions/0038-half-broken-hosts.md \
 	docs/decisions/0039-judge-by-outcomes.md \
-	docs/decisions/0040-closed-values.md
+	docs/decisions/0040-closed-values.md \
+	docs/decisions/0041-refuse-mistakes.md
 
 EXTRA_DIST += $(DOCUMENTS) docs/monitoring/alerts-test.yml tools/install-document
 
