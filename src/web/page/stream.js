@@ -36,7 +36,8 @@ function receive({id, name, data}) {
 	}
 	if (name === 'end') {
 		follow(0);
-		retry = setTimeout(connect, RETRY_MS);
+		// At random, so that one tab comes first; each new stream makes all read their keys.
+		retry = setTimeout(connect, RETRY_MS * (1 + 2 * Math.random()));
 	} else {
 		onEvent(name, data);
 	}
