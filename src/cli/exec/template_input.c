@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/exec/template_input.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -20,7 +19,6 @@
 /* Every JSON parser keeps this many exactly. */
 #define DIGIT_COUNT_MAX 15
 
-#define DIGITS "0123456789"
 #define WHITE_SPACE " \t\r\n"
 
 static bool
@@ -53,7 +51,7 @@ static bool
 is_integer(const char *text)
 {
 	const char *digits = text + (text[0] == '-');
-	size_t count = strspn(digits, DIGITS);
+	size_t count = strspn(digits, "0123456789");
 
 	return count > 0 && count <= DIGIT_COUNT_MAX && digits[count] == '\0' &&
 	       (digits[0] != '0' || strcmp(text, "0") == 0);
@@ -75,39 +73,6 @@ has_type(const char *text)
 {
 	return strcmp(text, "true") == 0 || strcmp(text, "false") == 0 ||
 	       is_integer(text) || is_container(text);
-}
-
-/* Whether a JSON number may be a long ID or a version such as 1.10. */
-static bool
-is_text(const char *number, size_t len)
-{
-	const char *point = memchr(number, '.', len);
-
-	if (strspn(number, DIGITS "-.") < len)
-		return false;
-	if (point == nullptr)
-		return len - (number[0] == '-') > DIGIT_COUNT_MAX;
-	return number[len - 1] == '0' && point + 2 < number + len;
-}
-
-/* Returns valid JSON with those numbers as strings, since a template would print other
- * digits; free() it. */
-static char *
-quote_texts(const char *json)
-{
-	char *quoted;
-	size_t quoted_len;
-	FILE *stream = mem_open_stream(&quoted, &quoted_len);
-
-	for (size_t len; *json != '\0'; json += len) {
-		bool is_number;
-
-		len = load_json_token_len(json, &is_number);
-		fprintf(stream, is_number && is_text(json, len) ? "\"%.*s\"" : "%.*s",
-			(int)len, json);
-	}
-	(void)fclose(stream);
-	return quoted;
 }
 
 /* `echo false | rumor set` stores a newline too. Returns a copy; free() it. */
@@ -156,16 +121,12 @@ add_key(const struct template_input *input, const struct layer_key *key,
 	if (strlen(text) < json_string_length(key->value))
 		return "the value contains a NUL byte";
 
-	char *trimmed = trim(text);
-	char *json = !has_option(input, "strings") && has_type(trimmed)
-			     ? quote_texts(trimmed)
-			     : nullptr;
+	char *json = trim(text);
 	const char *reason =
-		json != nullptr
+		!has_option(input, "strings") && has_type(json)
 			? document_add_json(document, key->name, bytes_of_string(json))
 			: document_add(document, key->name, bytes_of_string(text));
 
-	free(trimmed);
 	free(json);
 	return reason;
 }

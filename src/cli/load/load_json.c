@@ -256,18 +256,3 @@ load_json_is_set(const json_t *value)
 		return json_string_length(value) > 0;
 	return value != NULL && !json_is_null(value) && !json_is_false(value);
 }
-
-size_t
-load_json_token_len(const char *json, bool *ret_is_number)
-{
-	size_t len = 1;
-
-	*ret_is_number = strchr("-0123456789", json[0]) != nullptr;
-	if (*ret_is_number)
-		return strspn(json, "+-.0123456789eE");
-	if (json[0] != '"')
-		return 1;
-	while (json[len] != '"')
-		len += json[len] == '\\' ? 2 : 1;
-	return len + 1;
-}

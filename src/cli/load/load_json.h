@@ -59,7 +59,3 @@ void *load_json_base64(const json_t *string, struct bytes *ret_bytes);
 
 /* Whether the value exists and is not null, false, 0 or "". */
 bool load_json_is_set(const json_t *value);
-
-/* For the text of valid JSON, whose numbers jansson would change. Returns the length of
- * the string or number that begins there, and otherwise 1. */
-size_t load_json_token_len(const char *json, bool *ret_is_number);

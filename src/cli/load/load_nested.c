@@ -18,6 +18,8 @@
 /* How many values that fail the round trip are named. */
 #define ALTERED_COUNT_MAX 10
 
+#define DIGITS "0123456789"
+
 struct path {
 	uint8_t text[PATH_LEN_MAX + 1];
 	size_t depth;
@@ -69,12 +71,16 @@ is_exact_number(const char *text, size_t len)
 static bool
 is_stable(const char *json)
 {
-	for (size_t len; *json != '\0'; json += len) {
-		bool is_number;
+	bool is_in_string = false;
 
-		len = load_json_token_len(json, &is_number);
-		if (is_number ? !is_exact_number(json, len) : *json <= ' ')
+	for (size_t len; *json != '\0'; json += len) {
+		bool is_number = !is_in_string && strchr("-" DIGITS, *json) != nullptr;
+
+		len = is_number ? strspn(json, "+-.eE" DIGITS) : *json == '\\' ? 2 : 1;
+		if (is_number ? !is_exact_number(json, len)
+			      : !is_in_string && (unsigned char)*json <= ' ')
 			return false;
+		is_in_string ^= *json == '"';
 	}
 	return true;
 }
