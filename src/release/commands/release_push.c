@@ -334,16 +334,21 @@ roll_back(struct pusher *pusher)
 {
 	const struct invocation *invocation = pusher->repository.invocation;
 	struct control_value *control = &pusher->control;
-	struct sha256 target = {0};
+	bool is_implicit = invocation->operand_count == 1;
+	/* Aborting a staged rollback would restore what is being rolled back. */
+	bool is_repeated = is_implicit && sha256_is_set(&control->candidate) &&
+			   control_value_has_promoted(control, &control->candidate);
+	struct sha256 target = control->candidate;
 	struct bundle bundle;
 	const char *error;
 
-	if (invocation->operand_count == 1 && sha256_is_set(&control->candidate)) {
+	if (is_implicit && sha256_is_set(&control->candidate) && !is_repeated) {
 		control_value_roll_back_candidate(control, &control->stable);
 		return rollout_abort(pusher);
 	}
 
-	enum rumor_result result = choose_target(pusher, &target);
+	enum rumor_result result =
+		is_repeated ? RUMOR_OK : choose_target(pusher, &target);
 
 	if (result != RUMOR_OK)
 		return result;
@@ -353,13 +358,19 @@ roll_back(struct pusher *pusher)
 	if (sha256_equal(&target, &control->candidate) &&
 		!invocation_has(invocation, "force"))
 		return report(RUMOR_CONFLICT,
-			SHA256_SHORT " is being rolled out; use rumor release resume",
+			SHA256_SHORT " is being rolled out; use rumor release resume, "
+				     "or --force for all hosts at once",
 			target.hex);
 	result = repository_get_bundle(&pusher->repository, &target, &bundle, &error);
 	if (result != RUMOR_OK)
 		return report(result, "cannot use the bundle " SHA256_SHORT ": %s",
 			target.hex, error);
+	/* The files that were rolled back may have been released before, too. */
+	if (is_implicit && !is_repeated)
+		result = check_rollbacks(pusher, &bundle);
 	bundle_fini(&bundle);
+	if (result != RUMOR_OK)
+		return result;
 	return is_staged(invocation) ? start_rollout(pusher, &target)
 				     : rollout_switch(pusher, target);
 }
