@@ -99,6 +99,7 @@ backup_compare(struct backup *backup, const json_t *item)
 	bool is_same = entry_has_value(entry, item);
 
 	backup->found_count++;
+	backup->found_fact_count += entry->full_key.data[0] == '@';
 	backup->same_count += is_same;
 	/* An export has no versions, so only its time tells of them. */
 	if (backup->state_id == nullptr) {
@@ -141,6 +142,21 @@ refuse(const struct backup *backup, const char *cause)
 		backup->path, cause);
 }
 
+/* No peer returns a node's facts to it after a state loss. */
+static bool
+has_lost_facts(const struct backup *backup, const json_t *status)
+{
+	const struct entry *entry;
+	size_t count = 0;
+
+	TAILQ_FOREACH(entry, &backup->entries.list, link)
+	{
+		count += entry->full_key.data[0] == '@';
+	}
+	return backup->found_fact_count < count &&
+	       !precedes_file(backup, json_object_get(status, "node"), "state_created");
+}
+
 /* An export names neither its state nor its prefix, and is often just a program's
  * input. So it is kept only on evidence. */
 static enum rumor_result
@@ -164,6 +180,8 @@ backup_check(const struct backup *backup, struct invocation *invocation,
 
 	if (backup->same_count == count && !backup->is_damaged)
 		return RUMOR_OK;
+	if (has_lost_facts(backup, status))
+		return refuse(backup, LOST_STATE);
 	if (id == nullptr)
 		return check_export(backup, status);
 	if (backup->is_behind)

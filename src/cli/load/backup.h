@@ -24,6 +24,7 @@ struct backup {
 	uint64_t written_ms;         /* of the file */
 	char *state_id;              /* NULL unless the file is a dump; "" before 0.3 */
 	size_t found_count;          /* of the entries whose key this node has */
+	size_t found_fact_count;     /* of those, the facts */
 	size_t same_count;           /* with the same value */
 	bool is_damaged;             /* the dump may have further keys */
 	bool shares_write;           /* this node has a version that the file has */
