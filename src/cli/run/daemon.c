@@ -264,6 +264,11 @@ daemon_may_be_cut_off(const json_t *status)
 {
 	const char *reach = field_text(status, "reach");
 
+	/* During an upgrade, the daemon may be of 0.7, which reports only the quorum.
+	 */
+	if (reach[0] == '\0')
+		return json_is_false(json_object_get(
+			json_object_get(status, "quorum"), "available"));
 	return strcmp(reach, "none") == 0 || strcmp(reach, "minority") == 0;
 }
 

@@ -32,6 +32,19 @@ START_TEST(leave_needs_to_know_whether_the_host_is_alone)
 }
 END_TEST
 
+START_TEST(a_status_without_reach_is_judged_by_its_quorum)
+{
+	struct run run = RUN_WITH(
+		ANSWERS(EMPTY(1),
+			RESULT(2, "{\"synced\":true,\"quorum\":{\"available\":false}}"),
+			EMPTY(3)),
+		"revert", "k");
+
+	ck_assert_int_eq(run.status, 4);
+	ck_assert_uint_eq(fake.request_count, 2);
+}
+END_TEST
+
 START_TEST(join_needs_the_members_to_recognize_a_new_one)
 {
 	struct run run =
@@ -99,6 +112,7 @@ main(void)
 	tcase_add_checked_fixture(tcase, set_up, tear_down);
 	tcase_add_test(tcase, a_key_with_an_empty_part_is_not_written_unless_it_exists);
 	tcase_add_test(tcase, leave_needs_to_know_whether_the_host_is_alone);
+	tcase_add_test(tcase, a_status_without_reach_is_judged_by_its_quorum);
 	tcase_add_test(tcase, join_needs_the_members_to_recognize_a_new_one);
 	tcase_add_test(tcase, forget_needs_the_names_of_the_members);
 	tcase_add_test(tcase, forget_reports_what_it_could_not_clean_up);
