@@ -230,6 +230,9 @@ hold(struct contender *contender, unsigned id)
 
 /* --- the command --- */
 
+/* What ends a command in a shell script. */
+#define SEPARATORS "\n;&|("
+
 /* Returns the name that a program has among these, or NULL. */
 static const char *
 find_name(const char *const *names, const char *program, size_t len)
@@ -249,24 +252,31 @@ static const char *
 find_user_switch(char *const *command_line)
 {
 	static const char *const switches[] = {"sudo", "su", "doas", "pkexec", nullptr};
-	static const char *const wrappers[] = {"bash", "chrt", "dash", "env", "flock",
+	static const char *const wrappers[] = {"bash", "chrt", "dash", "env", "exec",
 		"ionice", "nice", "nohup", "setsid", "sh", "stdbuf", "taskset", "time",
 		"timeout", nullptr};
-	const char *program = command_line[0];
-	const char *found = find_name(switches, program, strlen(program));
+	bool is_program = true; /* the next word, unless it belongs to a wrapper */
+	bool is_script = false;
 
-	if (find_name(wrappers, program, strlen(program)) == nullptr)
-		return found;
-	for (char *const *argument = command_line + 1; *argument != nullptr;
-		argument++) {
-		for (const char *at = *argument; *at != '\0' && found == nullptr;) {
-			size_t len = strcspn(at, " \t\n;&|(");
+	for (char *const *argument = command_line; *argument != nullptr; argument++) {
+		for (const char *at = *argument; *at != '\0';) {
+			size_t len = strcspn(at, " \t" SEPARATORS);
+			const char *found = find_name(switches, at, len);
+			const char *wrapper = find_name(wrappers, at, len);
 
-			found = find_name(switches, at, len);
-			at += len + (at[len] != '\0');
+			if (is_program && found != nullptr)
+				return found;
+			is_script |= is_program && wrapper != nullptr &&
+				     strstr(wrapper, "sh") != nullptr;
+			is_program &= len == 0 || wrapper != nullptr ||
+				      strchr("-0123456789", *at) != nullptr ||
+				      memchr(at, '=', len) != nullptr;
+			at += len;
+			if (*at != '\0' && strchr(SEPARATORS, *at++) != nullptr)
+				is_program |= is_script;
 		}
 	}
-	return found;
+	return nullptr;
 }
 
 static enum rumor_result
