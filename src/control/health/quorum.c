@@ -83,7 +83,10 @@ reach_of(const struct node *node, const struct quorum_view *view,
 	if (!status->synced || (is_alone && status->members[MEMBER_SUSPECT] > 0) ||
 		(is_stale && (view->voter_count != 1 || !view->is_voter)))
 		return CLUSTER_REACH_NONE;
-	if (view->present_count >= view->needed_count)
+	/* A cluster from before its first voters has only the members to go by. */
+	if (view->voter_count == 0
+			? status->members[MEMBER_ALIVE] > status->members[MEMBER_DEAD]
+			: view->present_count >= view->needed_count)
 		return CLUSTER_REACH_MAJORITY;
 	return is_alone ? CLUSTER_REACH_NONE : CLUSTER_REACH_MINORITY;
 }
