@@ -8,7 +8,6 @@
 
 #include "base/mem.h"
 #include "cli/args/invocation.h"
-#include "cli/args/report.h"
 #include "cli/args/words.h"
 #include "cli/commands/table.h"
 #include "cli/io/output.h"

@@ -80,7 +80,7 @@ check_bundle(struct bytes text)
 
 	MUST(bundle_parse(bytes_of_string(encoded), NAME, &bundle.digest, &again) ==
 		NULL);
-	MUST(bundle_has_same_files(&bundle, &again));
+	MUST(bundle_has_same_files(&bundle, &again, 0));
 	free(encoded);
 	bundle_fini(&again);
 	bundle_fini(&bundle);

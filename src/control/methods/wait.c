@@ -14,6 +14,7 @@
 #include "control/health/quorum.h"
 #include "control/health/readiness.h"
 #include "control/rpc/failure.h"
+#include "control/rpc/params.h"
 #include "control/rpc/reply.h"
 #include "gossip/request.h"
 #include "gossip/settings.h"

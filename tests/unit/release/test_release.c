@@ -119,9 +119,9 @@ START_TEST(a_bundle_is_bound_to_its_hash_and_name)
 
 	ck_assert_ptr_nonnull(bundle_parse(bytes, "other", &bundle.digest, &parsed));
 	ck_assert_ptr_null(bundle_parse(bytes, "app", &bundle.digest, &parsed));
-	ck_assert(bundle_has_same_files(&bundle, &parsed));
+	ck_assert(bundle_has_same_files(&bundle, &parsed, 0));
 	bundle.files[0].mode = 0600;
-	ck_assert(!bundle_has_same_files(&bundle, &parsed));
+	ck_assert(!bundle_has_same_files(&bundle, &parsed, 0));
 	*strstr(text, "ann") = 'A';
 	ck_assert_ptr_nonnull(bundle_parse(bytes, "app", &bundle.digest, &parsed));
 	free(text);
