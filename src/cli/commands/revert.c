@@ -278,7 +278,7 @@ static const struct option_entry options[] = {
 	{.name = "dry-run",
 		.letter = 'n',
 		.summary = "only print what would be written"},
-	{"force", NULL, "restore what is known: with gaps, conflicts, or cut off",
+	{"force", NULL, "proceed despite gaps, conflicts or being cut off",
 		.param = "force"},
 	OPTION_JSON,
 	{0},

@@ -62,7 +62,8 @@ START_TEST(only_numbers_are_computed_with)
 
 	for (size_t i = 0; i < countof(cases); i++) {
 		struct run run = RUN_WITH(
-			ANSWERS(cases[i].answer), "facts", "-q", "--sum", "load");
+			ANSWERS(cases[i].answer, RESULT(2, "{\"synced\":true}")),
+			"facts", "-q", "--sum", "load");
 
 		ck_assert_str_eq(run.out, cases[i].sum != NULL ? cases[i].sum : "");
 		ck_assert_int_eq(run.status, cases[i].sum != NULL ? 0 : 1);
