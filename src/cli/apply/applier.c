@@ -53,7 +53,7 @@ struct applier {
 	struct access_choice choice;
 	mode_t withheld; /* the permissions that new files and directories lack */
 	bool overwrites;
-	bool has_checked_directories;
+	bool must_check_directories; /* once, if the files are for other users */
 	struct directory directory;
 
 	struct file_set applied;
@@ -432,38 +432,6 @@ finish(struct applier *applier, const struct transaction *transaction,
 	}
 }
 
-/* --mode and --owner apply to files, and the directories may be from before. */
-static void
-warn_if_closed(const struct applier *applier, const char *name, json_t *warnings)
-{
-	struct access_choice choice = applier->choice;
-	struct stat status;
-
-	if (fstatat(applier->directory.fd, name, &status, 0) != 0 ||
-		(status.st_mode & S_IXOTH) != 0 || status.st_uid != geteuid() ||
-		status.st_gid != getegid())
-		return;
-	if (applier->withheld == 0 ||
-		(choice.uid != (uid_t)-1 && choice.uid != geteuid()) ||
-		(choice.gid != (gid_t)-1 && choice.gid != getegid()))
-		warnings_add(warnings, WARNING_ACCESS,
-			"%s: the readers of the files cannot enter this directory; "
-			"open it "
-			"with chmod o+rx",
-			name);
-}
-
-static void
-check_directories(const struct applier *applier, json_t *warnings)
-{
-	warn_if_closed(applier, ".", warnings);
-	for (const struct ledger_entry *entry =
-			ledger_first(&applier->directory.ledger);
-		entry != nullptr; entry = ledger_next(entry))
-		if (file_name_is_directory(entry->name))
-			warn_if_closed(applier, entry->name, warnings);
-}
-
 static void
 report_warnings(struct applier *applier, json_t *warnings)
 {
@@ -478,9 +446,9 @@ report_warnings(struct applier *applier, json_t *warnings)
 				name);
 	}
 	json_array_clear(applier->disowned);
-	if (!applier->has_checked_directories && !applier->setup.is_strict)
-		check_directories(applier, warnings);
-	applier->has_checked_directories = true;
+	if (applier->must_check_directories)
+		directory_warn_of_closed(&applier->directory, warnings);
+	applier->must_check_directories = false;
 	warnings_print(warnings, NULL, applier->setup.path);
 	if (applier->setup.warnings != NULL)
 		json_object_update(applier->setup.warnings, warnings);
@@ -806,9 +774,14 @@ static void
 withhold_from_others(struct applier *applier)
 {
 	struct access_choice choice = applier->choice;
+	bool is_open = choice.mode >= 0 && (choice.mode & S_IRWXO) != 0;
 
-	if (applier->setup.is_strict ||
-		(choice.mode >= 0 && (choice.mode & S_IRWXO) != 0))
+	if (applier->setup.is_strict)
+		return;
+	applier->must_check_directories =
+		is_open || (choice.uid != (uid_t)-1 && choice.uid != geteuid()) ||
+		(choice.gid != (gid_t)-1 && choice.gid != getegid());
+	if (is_open)
 		return;
 	applier->withheld = S_IRWXO;
 	applier->directory.ledger.file.mode &= ~applier->withheld;

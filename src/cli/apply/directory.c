@@ -16,6 +16,7 @@
 #include "cli/apply/file_name.h"
 #include "cli/apply/state_directory.h"
 #include "cli/apply/transaction.h"
+#include "cli/apply/warnings.h"
 #include "cli/args/report.h"
 #include "cli/io/state_file.h"
 #include "os/file.h"
@@ -243,4 +244,28 @@ directory_prepare(struct directory *directory, bool *is_new, struct failure *fai
 			directory->path);
 	}
 	return true;
+}
+
+static void
+warn_if_closed(const struct directory *directory, const char *name, json_t *warnings)
+{
+	struct stat status;
+
+	if (fstatat(directory->fd, name, &status, 0) == 0 &&
+		(status.st_mode & S_IXOTH) == 0 && status.st_uid == geteuid() &&
+		status.st_gid == getegid())
+		warnings_add(warnings, WARNING_ACCESS,
+			"%s: the readers of the files cannot enter this directory; "
+			"open it with chmod o+rx",
+			name);
+}
+
+void
+directory_warn_of_closed(const struct directory *directory, json_t *warnings)
+{
+	warn_if_closed(directory, ".", warnings);
+	for (const struct ledger_entry *entry = ledger_first(&directory->ledger);
+		entry != nullptr; entry = ledger_next(entry))
+		if (file_name_is_directory(entry->name))
+			warn_if_closed(directory, entry->name, warnings);
 }

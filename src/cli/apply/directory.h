@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
+#include <jansson.h>
 #include <stdbool.h>
 #include <time.h>
 
@@ -41,3 +42,7 @@ bool directory_has_undo_log(const char *path, const char *file);
  * Reports a failure. Its number is EAGAIN if another process has a lock. */
 bool directory_prepare(
 	struct directory *directory, bool *is_new, struct failure *failure);
+
+/* Adds a warning for each of its directories that only this process's user and group
+ * can enter. --mode and --owner apply to files, and the directories may be older. */
+void directory_warn_of_closed(const struct directory *directory, json_t *warnings);
