@@ -7,9 +7,9 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/bytes.h"
 #include "base/mem.h"
 #include "base/now.h"
-#include "base/bytes.h"
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
 #include "cli/args/report.h"
@@ -246,34 +246,43 @@ find_name(const char *const *names, const char *program, size_t len)
 	return *names;
 }
 
+/* Whether the program is still to come: after a wrapper, its option or number, or an
+ * assignment. */
+static bool
+precedes_program(const char *word, size_t len)
+{
+	static const char *const wrappers[] = {"chrt", "env", "exec", "ionice", "nice",
+		"nohup", "setsid", "stdbuf", "taskset", "time", "timeout", nullptr};
+
+	return len == 0 || find_name(wrappers, word, len) != nullptr ||
+	       strchr("-0123456789", word[0]) != nullptr ||
+	       memchr(word, '=', len) != nullptr;
+}
+
 /* Returns the name of a program that switches the user, if the command line runs one
- * directly or through a wrapper. */
+ * directly, through a wrapper, or in the script of a shell. */
 static const char *
 find_user_switch(char *const *command_line)
 {
 	static const char *const switches[] = {"sudo", "su", "doas", "pkexec", nullptr};
-	static const char *const wrappers[] = {"bash", "chrt", "dash", "env", "exec",
-		"ionice", "nice", "nohup", "setsid", "sh", "stdbuf", "taskset", "time",
-		"timeout", nullptr};
-	bool is_program = true; /* the next word, unless it belongs to a wrapper */
+	static const char *const shells[] = {"bash", "dash", "sh", nullptr};
+	bool expects_program = true;
 	bool is_script = false;
 
 	for (char *const *argument = command_line; *argument != nullptr; argument++) {
 		for (const char *at = *argument; *at != '\0';) {
 			size_t len = strcspn(at, " \t" SEPARATORS);
 			const char *found = find_name(switches, at, len);
-			const char *wrapper = find_name(wrappers, at, len);
 
-			if (is_program && found != nullptr)
+			if (expects_program && found != nullptr)
 				return found;
-			is_script |= is_program && wrapper != nullptr &&
-				     strstr(wrapper, "sh") != nullptr;
-			is_program &= len == 0 || wrapper != nullptr ||
-				      strchr("-0123456789", *at) != nullptr ||
-				      memchr(at, '=', len) != nullptr;
+			if (expects_program && find_name(shells, at, len) != nullptr)
+				is_script = true;
+			else if (!precedes_program(at, len))
+				expects_program = false;
 			at += len;
 			if (*at != '\0' && strchr(SEPARATORS, *at++) != nullptr)
-				is_program |= is_script;
+				expects_program |= is_script;
 		}
 	}
 	return nullptr;
