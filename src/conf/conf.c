@@ -224,8 +224,7 @@ conf_assign(struct conf *conf, const struct conf_key *key, const char *text, boo
 		source->text[0] != '\0' && strcmp(source->text, value) != 0)
 		conf_tell(conf, LOG_ERR,
 			"%s: %s: `=` drops the list of %s; use `+=` to keep it, or "
-			"remove "
-			"it there",
+			"remove it there",
 			origin, key->name, source->origin);
 	free(source->text);
 	free(source->origin);

@@ -214,8 +214,8 @@ suspect(const struct reader *reader, char quote)
 
 	if ((unsigned char)*at >= 0x80 && text_space_len(at) > 0)
 		return "this value contains a no-break space or an invisible "
-		       "character; "
-		       "remove it, or write its bytes as \\xNN in double quotes";
+		       "character; remove it, or write its bytes as \\xNN in double "
+		       "quotes";
 	if (quote != '\'' && at[0] == '$' &&
 		(isalpha((unsigned char)at[1]) || at[1] == '_'))
 		return "`$NAME` is not expanded; write `${NAME}`, or use single quotes "

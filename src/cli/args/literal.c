@@ -61,8 +61,7 @@ literal_check_value(const struct invocation *invocation)
 	if (names_input && invocation->command_line == nullptr && is_input_redirected())
 		return report_usage(invocation,
 			"%s does not mean standard input, which is read if you omit "
-			"the "
-			"value; " LITERAL_ADVICE,
+			"the value; " LITERAL_ADVICE,
 			value);
 	if (value[0] == '@' && is_file(value + 1))
 		return report_usage(invocation,

@@ -281,11 +281,9 @@ const struct command command_exec = {
 	.text = "The key PREFIX/NAME sets the variable NAME; later prefixes override "
 		"earlier ones. PROGRAM starts once the node has synced, and is "
 		"restarted when a variable changes. It is neither started nor "
-		"restarted "
-		"if no key matches, or if a key cannot be a variable or has a "
-		"protected name such as PATH. "
-		"Signals are forwarded, and PROGRAM's exit status is returned. See "
-		"rumor-exec(1).",
+		"restarted if no key matches, or if a key cannot be a variable or has "
+		"a protected name such as PATH. Signals are forwarded, and PROGRAM's "
+		"exit status is returned. See rumor-exec(1).",
 	.options = options,
 	.run = run,
 };

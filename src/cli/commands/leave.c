@@ -69,9 +69,8 @@ const struct command command_leave = {
 	.summary = "leave the cluster and stop the daemon",
 	.examples = "rumor leave",
 	.text = "First waits until a majority of the voters has saved this node's "
-		"data, "
-		"as wait --replicated does, and otherwise exits with 4. The other "
-		"members are notified, so they do not declare this node dead.",
+		"data, as wait --replicated does, and otherwise exits with 4. The "
+		"other members are notified, so they do not declare this node dead.",
 	.options = options,
 	.timeout_ms = 30000,
 	.run = run,

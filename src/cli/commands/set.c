@@ -249,8 +249,8 @@ read_value(struct invocation *invocation)
 	if (lseek(STDIN_FILENO, 0, SEEK_CUR) > 0)
 		return report_usage(invocation,
 			"no value for %s, and a script or loop is reading standard "
-			"input; "
-			"quote the variable, or pipe the rest of the input through cat",
+			"input; quote the variable, or pipe the rest of the input "
+			"through cat",
 			key);
 	buffer_init(&value, 0);
 
@@ -331,8 +331,7 @@ const struct command command_set = {
 		    "rumor set app/logo <logo.png",
 	.text = "VALUE is taken literally; without it, the value is read from standard "
 		"input. Put -- before KEY if VALUE can look like an option, - or "
-		"@FILE. "
-		"The exit status is 5 if --if-version or --if-absent is not "
+		"@FILE. The exit status is 5 if --if-version or --if-absent is not "
 		"satisfied. A majority of the voters decides that, so at most one of "
 		"several concurrent conditional writes succeeds; with --wait local, "
 		"this node decides alone. Exit status 5 means that nothing was "

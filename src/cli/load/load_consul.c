@@ -44,13 +44,11 @@ find_refusal(const json_t *object)
 		return "a Consul lock would never be released";
 	if (load_json_is_set(member(object, "flags", "Flags")))
 		return "Consul flags, which also mark a lock, cannot be stored; to "
-		       "import "
-		       "only the value, set them to 0";
+		       "import only the value, set them to 0";
 	if (!is_default(member(object, "namespace", "Namespace")) ||
 		!is_default(member(object, "partition", "Partition")))
 		return "Consul namespaces and partitions would merge; remove the "
-		       "field, "
-		       "and give each its own --prefix";
+		       "field, and give each its own --prefix";
 	return nullptr;
 }
 

@@ -25,8 +25,7 @@ static const struct {
 		"--format etcd"},
 	[FORMAT_ENV] = {"env", load_read_env,
 		"this looks like a .env file; use --format env, unless it is TOML or "
-		"Java "
-		"properties, whose escapes differ"},
+		"Java properties, whose escapes differ"},
 	[FORMAT_JSON] = {"json", load_read_nested,
 		"this object has no string \"key\"; to import a nested object, use "
 		"--format json"},

@@ -257,8 +257,7 @@ hint_check_new_key(struct invocation *invocation)
 		return has_stray_root(invocation, key)
 			       ? report_usage(invocation,
 					 "the leading slash would be part of the key "
-					 "%s; "
-					 "did you mean %s?",
+					 "%s; did you mean %s?",
 					 key, rest)
 			       : RUMOR_OK;
 

@@ -143,8 +143,7 @@ check_patterns(const struct scan *scan, const char *path, bool is_directory)
 				is_root(scan, pattern, (size_t)(rest - pattern)))
 				return report(RUMOR_INVALID,
 					"--exclude %s would not omit %s, because "
-					"patterns are "
-					"relative to %s; use --exclude %s",
+					"patterns are relative to %s; use --exclude %s",
 					pattern, path, scan->root, rest);
 	}
 	return RUMOR_OK;

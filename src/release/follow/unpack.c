@@ -127,9 +127,8 @@ check_directories(const struct unpacker *unpacker, const struct bundle *bundle,
 			continue;
 		failure_report(failure, EPERM,
 			"cannot write %s/%s: its directory is private in the release, "
-			"but "
-			"open to all on this host; run chmod o= %s/%.*s, or change the "
-			"modes in the source",
+			"but open to all on this host; run chmod o= %s/%.*s, or change "
+			"the modes in the source",
 			top, file->path, top, len, file->path);
 		return false;
 	}

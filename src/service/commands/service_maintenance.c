@@ -250,8 +250,7 @@ disable(struct target *target)
 		result = judge_dead_node(target);
 	if (result == RUMOR_OK && strcmp(field_text(states, target->node), "left") == 0)
 		report_note("%s is stopped; if it has been renamed, disable it under "
-			    "its new "
-			    "name",
+			    "its new name",
 			target->node);
 	return result;
 }
