@@ -31,7 +31,7 @@ spawn()
 register()
 {
 	spawn "$1" "$RUMOR" service register "$3" --socket "$work/$2.sock" --port "$4" \
-		--interval 200ms --rise 1 --fall 1 "${@:5}"
+		--check true --interval 200ms --rise 1 --fall 1 "${@:5}"
 }
 
 # yields WANTED COMMAND...: whether it prints that
