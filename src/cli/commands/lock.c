@@ -7,7 +7,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "base/bytes.h"
 #include "base/mem.h"
 #include "base/now.h"
 #include "cli/args/command.h"
@@ -231,32 +230,30 @@ hold(struct contender *contender, unsigned id)
 /* --- the command --- */
 
 /* What ends a command in a shell script. */
-#define SEPARATORS "\n;&|("
+#define SEPARATORS "\n;&|(`"
 
 /* Returns the name that a program has among these, or NULL. */
 static const char *
-find_name(const char *const *names, const char *program, size_t len)
+find_name(const char *const *names, const char *program)
 {
-	const char *slash = memrchr(program, '/', len);
-	const char *name = slash != nullptr ? slash + 1 : program;
-	struct bytes wanted = bytes_of(name, len - (size_t)(name - program));
+	const char *slash = strrchr(program, '/');
 
-	while (*names != nullptr && !bytes_equal(bytes_of_string(*names), wanted))
+	while (*names != nullptr &&
+		strcmp(*names, slash != nullptr ? slash + 1 : program) != 0)
 		names++;
 	return *names;
 }
 
-/* Whether the program is still to come: after a wrapper, its option or number, or an
- * assignment. */
+/* Whether the words after this one are only its arguments. That is not so after a
+ * wrapper, nor after what is no program, such as an option or a shell's keyword. */
 static bool
-precedes_program(const char *word, size_t len)
+takes_arguments(const char *word)
 {
-	static const char *const wrappers[] = {"chrt", "env", "exec", "ionice", "nice",
-		"nohup", "setsid", "stdbuf", "taskset", "time", "timeout", nullptr};
+	static const char *const wrappers[] = {"chrt", "env", "flock", "ionice", "nice",
+		"nohup", "setsid", "stdbuf", "taskset", "time", "timeout", "xargs",
+		nullptr};
 
-	return len == 0 || find_name(wrappers, word, len) != nullptr ||
-	       strchr("-0123456789", word[0]) != nullptr ||
-	       memchr(word, '=', len) != nullptr;
+	return find_name(wrappers, word) == nullptr && hint_names_program(word);
 }
 
 /* Returns the name of a program that switches the user, if the command line runs one
@@ -266,26 +263,28 @@ find_user_switch(char *const *command_line)
 {
 	static const char *const switches[] = {"sudo", "su", "doas", "pkexec", nullptr};
 	static const char *const shells[] = {"bash", "dash", "sh", nullptr};
+	const char *found = nullptr;
 	bool expects_program = true;
 	bool is_script = false;
 
 	for (char *const *argument = command_line; *argument != nullptr; argument++) {
-		for (const char *at = *argument; *at != '\0';) {
-			size_t len = strcspn(at, " \t" SEPARATORS);
-			const char *found = find_name(switches, at, len);
+		for (const char *at = *argument; *at != '\0' && found == nullptr;) {
+			int len = (int)strcspn(at, " \t" SEPARATORS);
+			char *word = mem_format("%.*s", len, at);
 
-			if (expects_program && found != nullptr)
-				return found;
-			if (expects_program && find_name(shells, at, len) != nullptr)
+			if (expects_program && find_name(shells, word) != nullptr) {
 				is_script = true;
-			else if (!precedes_program(at, len))
-				expects_program = false;
+			} else if (expects_program) {
+				found = find_name(switches, word);
+				expects_program = !takes_arguments(word);
+			}
+			free(word);
 			at += len;
 			if (*at != '\0' && strchr(SEPARATORS, *at++) != nullptr)
 				expects_program |= is_script;
 		}
 	}
-	return nullptr;
+	return found;
 }
 
 static enum rumor_result
