@@ -31,8 +31,9 @@ check_prefix(const struct invocation *invocation)
 	const char *prefix = invocation->operands[0];
 	const char *directory = invocation->operands[1];
 	bool has_keys = prefix_probe(invocation->rumor, prefix) != RUMOR_NEGATIVE;
-	bool is_path =
-		prefix[0] == '/' || prefix[0] == '.' || access(prefix, F_OK) == 0;
+	bool is_path = prefix[0] == '/' || prefix[0] == '.' ||
+		       access(prefix, F_OK) == 0 ||
+		       (prefix_is_open(prefix) && !prefix_is_open(directory));
 	char *meant = prefix_close(has_keys ? prefix : directory);
 	enum rumor_result result = RUMOR_OK;
 
