@@ -215,11 +215,9 @@ check(struct invocation *invocation)
 		return report_usage(invocation, "--if-version requires a single KEY");
 	for (size_t i = 0; i < invocation->operand_count && result == RUMOR_OK; i++) {
 		result = invocation_put_operand(invocation, i);
-		if (invocation_has(invocation, "prefix") &&
-			invocation->operands[i][0] == '\0') {
-			return report_usage(
-				invocation, "an empty prefix would delete every key");
-		}
+		if (result == RUMOR_OK && invocation_has(invocation, "prefix"))
+			result = hint_check_removal(
+				invocation, "delete", invocation->operands[i]);
 	}
 	return result;
 }

@@ -244,9 +244,15 @@ static enum rumor_result
 purge(struct invocation *invocation)
 {
 	uint64_t count = 0;
-	enum rumor_result result =
-		history_read_covered(invocation, "history.purge", count_purged, &count);
+	enum rumor_result result = RUMOR_OK;
 
+	if (invocation_has(invocation, "prefix") &&
+		!invocation_has(invocation, "force"))
+		result = hint_check_removal(
+			invocation, "purge", invocation->operands[0]);
+	if (result == RUMOR_OK)
+		result = history_read_covered(
+			invocation, "history.purge", count_purged, &count);
 	if (result != RUMOR_OK)
 		return result;
 	if (invocation_has(invocation, "json"))
@@ -306,6 +312,8 @@ static const struct option_entry options[] = {
 	{"values", NULL, "also print the value that each change wrote",
 		.param = "values", .excludes = "purge"},
 	{.name = "purge", .summary = "erase the history on this host"},
+	{.name = "force",
+		.summary = "with --purge, accept an empty prefix, for all keys"},
 	OPTION_ALLOW_EMPTY,
 	OPTION_JSON,
 	{0},
@@ -318,13 +326,12 @@ const struct command command_history = {
 	.summary = "list the changes of a key or prefix",
 	.examples = "rumor history --values app/db",
 	.text = "Each row has the time, the operation, the version, the writing host "
-		"if "
-		"known, the user if the write was made on this host, and the key. Rows "
-		"are ordered by key, then from old to new. Only permanent shared keys "
+		"if known, the user if the write was made on this host, and the key. "
+		"Rows are ordered by key, then from old to new. Only permanent shared "
+		"keys "
 		"have a history, and each host has its own. `rumor get --version` "
 		"prints an old value, and `rumor revert` restores it. The exit status "
-		"is "
-		"1 if there are no rows, unless --allow-empty is given.",
+		"is 1 if there are no rows, unless --allow-empty is given.",
 	.options = options,
 	.timeout_ms = HISTORY_TIMEOUT_MS,
 	.run = run,

@@ -378,6 +378,9 @@ check_options(const struct invocation *invocation)
 			"an empty prefix would remove every key; to list "
 			"the keys that are not in FILE, use -n --extra");
 	}
+	if (mirror != NULL &&
+		hint_check_removal(invocation, "remove", mirror) != RUMOR_OK)
+		return RUMOR_INVALID;
 	if (mirror != NULL && mirror[0] == '@')
 		return report_usage(invocation, "facts cannot be removed by --mirror");
 	if (!is_key_text(mirror) ||

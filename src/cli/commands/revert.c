@@ -47,16 +47,16 @@ read_options(struct invocation *invocation)
 
 	if (invocation_has(invocation, "prefix") && to == NULL)
 		return report_usage(invocation, "--prefix requires --to TIME");
-	if (invocation->operands[0][0] == '\0')
-		return report_usage(
-			invocation, "an empty prefix would revert every key");
+	if (invocation_has(invocation, "prefix") &&
+		hint_check_removal(invocation, "revert", invocation->operands[0]) !=
+			RUMOR_OK)
+		return RUMOR_INVALID;
 	if (to == NULL)
 		return RUMOR_OK;
 	if (!moment_parse(to, clock_wall_ms(), &to_ms))
 		return report_usage(invocation,
 			"--to: `%s` is not a time, such as 10m, \"2027-01-31 09:30\" "
-			"or "
-			"2027-01-31T09:30:00Z",
+			"or 2027-01-31T09:30:00Z",
 			to);
 	json_object_set_new(
 		invocation->params, "to", json_string(timestamp_format(to_ms, text)));

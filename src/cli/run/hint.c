@@ -86,11 +86,14 @@ advise_spelling(struct rumor *rumor, enum hint_kind kind, const char *text)
 		if (strcmp(spellings[i], text) == 0 ||
 			!matches(rumor, kind, spellings[i]))
 			continue;
-		advice =
-			spellings[i][0] != '\0'
-				? mem_format("did you mean %s?", spellings[i])
-				: mem_copy_string(
-					  "keys need no leading slash; see rumor list");
+		/* To "apps/$APP/", the advice "apps/" would be all applications. */
+		if (strlen(text) > 1 && strcmp(text + strlen(text) - 2, "//") == 0)
+			advice = mem_copy_string("it " HINT_EMPTY_PART);
+		else if (spellings[i][0] == '\0')
+			advice = mem_copy_string(
+				"keys need no leading slash; see rumor list");
+		else
+			advice = mem_format("did you mean %s?", spellings[i]);
 	}
 	free(path);
 	return advice;
@@ -207,6 +210,29 @@ hint_warn_if_misspelled(
 	const struct invocation *invocation, enum hint_kind kind, const char *text)
 {
 	(void)hint_check_spelling(invocation, kind, text);
+}
+
+enum rumor_result
+hint_check_removal(
+	const struct invocation *invocation, const char *verb, const char *prefix)
+{
+	if (prefix[0] == '\0')
+		return report_usage(
+			invocation, "an empty prefix would %s every key", verb);
+	if (prefix_is_open(prefix) || ends_with(prefix, '/'))
+		return RUMOR_OK;
+
+	struct rumor *rumor = open_probe(invocation);
+	char *subtree = mem_format("%s/", prefix);
+	enum rumor_result result = RUMOR_OK;
+
+	if (matches(rumor, HINT_PREFIX, subtree))
+		result = report_usage(invocation,
+			"%s is a whole name, but would also %s longer ones; use %s",
+			prefix, verb, subtree);
+	free(subtree);
+	rumor_close(rumor);
+	return result;
 }
 
 enum rumor_result

@@ -34,6 +34,11 @@ enum rumor_result hint_check_spelling(
 void hint_warn_if_misspelled(
 	const struct invocation *invocation, enum hint_kind kind, const char *text);
 
+/* For a command that is to `verb` the keys with a prefix. Reports a usage error if that
+ * is empty, or ends in a separator and is still a whole name, as "example.com." is. */
+enum rumor_result hint_check_removal(
+	const struct invocation *invocation, const char *verb, const char *prefix);
+
 /* For a command that has found no key to remove; see prefix_covers(). If the prefix is
  * only a part of other names, reports that and returns RUMOR_NEGATIVE. */
 enum rumor_result hint_check_subtree(
