@@ -11,6 +11,7 @@ librelease_la_SOURCES = \
 	%D%/bundle/allowed_signers.c %D%/bundle/allowed_signers.h \
 	%D%/bundle/bundle.c %D%/bundle/bundle.h \
 	%D%/bundle/bundle_scan.c %D%/bundle/bundle_scan.h \
+	%D%/bundle/exclusion.c %D%/bundle/exclusion.h \
 	%D%/bundle/inspection.c %D%/bundle/inspection.h \
 	%D%/bundle/repository.c %D%/bundle/repository.h \
 	%D%/bundle/signature.c %D%/bundle/signature.h \

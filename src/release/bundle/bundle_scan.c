@@ -4,7 +4,6 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -16,6 +15,7 @@
 #include "cli/args/report.h"
 #include "cli/io/file_access.h"
 #include "os/file.h"
+#include "release/bundle/exclusion.h"
 
 /* The highest setting of limits.value_size_max. */
 #define VALUE_SIZE_MAX ((size_t)1 << 20)
@@ -87,68 +87,6 @@ read_link(struct scan *scan, const char *path)
 	return error == NULL ? RUMOR_OK : refuse(scan, path, error);
 }
 
-/* As in gitignore(5): a final slash selects directories, and a pattern with any other
- * slash is relative to the top. */
-static bool
-matches(const char *pattern, const char *path, bool is_directory)
-{
-	size_t len = strlen(pattern);
-	bool needs_directory = len > 0 && pattern[len - 1] == '/';
-	char *glob = mem_format("%.*s", (int)(len - needs_directory), pattern);
-	const char *start = glob + (strncmp(glob, "./", 2) == 0 ? 2 : glob[0] == '/');
-	const char *subject =
-		strchr(glob, '/') != NULL ? path : path + file_name_parent_len(path);
-	bool is_match = (is_directory || !needs_directory) &&
-			fnmatch(start, subject, FNM_PATHNAME) == 0;
-
-	free(glob);
-	return is_match;
-}
-
-static bool
-is_excluded(const struct scan *scan, const char *path, bool is_directory)
-{
-	for (size_t i = 0; i < json_array_size(scan->excluded); i++)
-		if (matches(json_string_value(json_array_get(scan->excluded, i)), path,
-			    is_directory))
-			return true;
-	return false;
-}
-
-static bool
-is_root(const struct scan *scan, const char *path, size_t len)
-{
-	char *copy = mem_format("%.*s", (int)len, path);
-	struct stat status;
-	bool is_same = stat(copy, &status) == 0 &&
-		       status.st_dev == scan->root_status.st_dev &&
-		       status.st_ino == scan->root_status.st_ino;
-
-	free(copy);
-	return is_same;
-}
-
-/* The shell completes a path from the working directory, and not from the top. Such a
- * pattern would publish what it was meant to leave out. */
-static enum rumor_result
-check_patterns(const struct scan *scan, const char *path, bool is_directory)
-{
-	for (size_t i = 0; i < json_array_size(scan->excluded); i++) {
-		const char *pattern =
-			json_string_value(json_array_get(scan->excluded, i));
-
-		for (const char *rest = pattern; (rest = strchr(rest, '/')) != nullptr;
-			rest++)
-			if (matches(rest, path, is_directory) &&
-				is_root(scan, pattern, (size_t)(rest - pattern)))
-				return report(RUMOR_INVALID,
-					"--exclude %s would not omit %s, because "
-					"patterns are relative to %s; use --exclude %s",
-					pattern, path, scan->root, rest);
-	}
-	return RUMOR_OK;
-}
-
 /* A bundle has only permission bits. What a file shares with the top directory comes
  * from the place of the checkout, and was not chosen for it. */
 static void
@@ -178,6 +116,38 @@ warn_of_lost_access(
 			scan->root, path, status->st_mode & 0777, lost);
 }
 
+/* mktemp(1) makes every directory private, whatever it is for. */
+static bool
+is_temporary(const struct scan *scan)
+{
+	const char *path = getenv("TMPDIR");
+	struct stat parent;
+	struct stat temporary;
+
+	return fstatat(scan->root_fd, "..", &parent, 0) == 0 &&
+	       ((parent.st_mode & S_ISVTX) != 0 ||
+		       (path != nullptr && stat(path, &temporary) == 0 &&
+			       temporary.st_dev == parent.st_dev &&
+			       temporary.st_ino == parent.st_ino));
+}
+
+/* Whether only the top directory hides a file from others. Its mode is not released. */
+static bool
+is_hidden_by_root(const struct scan *scan, const char *path, mode_t mode)
+{
+	bool is_hidden =
+		(scan->root_status.st_mode & S_IXOTH) == 0 && (mode & S_IROTH) != 0;
+
+	for (const char *at = path; is_hidden && (at = strchr(at, '/')) != nullptr;
+		at++) {
+		char *name = mem_format("%.*s", (int)(at + 1 - path), path);
+
+		is_hidden = (bundle_directory_mode(scan->bundle, name) & S_IXOTH) != 0;
+		free(name);
+	}
+	return is_hidden && !is_temporary(scan);
+}
+
 static enum rumor_result
 add_entry(struct scan *scan, const char *path)
 {
@@ -186,11 +156,12 @@ add_entry(struct scan *scan, const char *path)
 
 	if (fstatat(scan->root_fd, path, &status, AT_SYMLINK_NOFOLLOW) != 0)
 		error = strerror(errno);
-	if (is_excluded(scan, path, S_ISDIR(status.st_mode)))
+	if (exclusion_matches(scan->excluded, path, S_ISDIR(status.st_mode)))
 		return RUMOR_OK;
 	if (error != NULL)
 		return refuse(scan, path, error);
-	if (check_patterns(scan, path, S_ISDIR(status.st_mode)) != RUMOR_OK)
+	if (exclusion_check(scan->excluded, scan->root, path,
+		    S_ISDIR(status.st_mode)) != RUMOR_OK)
 		return RUMOR_INVALID;
 	warn_of_lost_access(scan, path, &status);
 	if (S_ISDIR(status.st_mode)) {
@@ -208,6 +179,12 @@ add_entry(struct scan *scan, const char *path)
 		return refuse(scan, path,
 			"a release cannot hold a set-user-ID or set-group-ID file; "
 			"omit it with --exclude");
+	if (is_hidden_by_root(scan, path, status.st_mode))
+		return report(RUMOR_INVALID,
+			"all users of the hosts could read %s, which only the mode of "
+			"%s hides here; run chmod -R o= on that directory, or chmod "
+			"o+x if its files are public",
+			path, scan->root);
 
 	int fd = openat(
 		scan->root_fd, path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
