@@ -14,7 +14,7 @@ add_backend()
 		[Unit]
 		After=rumord.service
 		[Service]
-		ExecStart=rumor service register web --port %i --drain 3s --interval 200ms \\
+		ExecStart=rumor service register web --port %i --drain $(scaled 3)s --interval 200ms \\
 			--check 'socat /dev/null TCP:127.0.0.1:%i' -- nginx -c /etc/backend-%i.conf
 		KillMode=mixed
 		[Install]
