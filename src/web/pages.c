@@ -29,14 +29,14 @@ static const struct {
 	size_t retained_count;
 	const char *hash_field; /* that is derived from values */
 } topics[TOPIC_COUNT] = {
-	[TOPIC_SETUP] = {"setup", EVENT_NEWS, 1},
-	[TOPIC_RESET] = {"reset", EVENT_NEWS, 0},
+	[TOPIC_SETUP] = {"setup", EVENT_NEWS, .retained_count = 1},
+	[TOPIC_RESET] = {"reset", EVENT_NEWS, .retained_count = 0},
 	[TOPIC_STATUS] = {"status", EVENT_STATE, 1, "fingerprint"},
-	[TOPIC_MEMBERS] = {"members", EVENT_STATE, 1},
-	[TOPIC_RELEASES] = {"releases", EVENT_NEWS, 1},
-	[TOPIC_SERVICES] = {"services", EVENT_NEWS, 1},
+	[TOPIC_MEMBERS] = {"members", EVENT_STATE, .retained_count = 1},
+	[TOPIC_RELEASES] = {"releases", EVENT_NEWS, .retained_count = 1},
+	[TOPIC_SERVICES] = {"services", EVENT_NEWS, .retained_count = 1},
 	[TOPIC_CHANGE] = {"change", EVENT_NEWS, 50, "version"},
-	[TOPIC_REFUSAL] = {"change", EVENT_NEWS, 1},
+	[TOPIC_REFUSAL] = {"change", EVENT_NEWS, .retained_count = 1},
 	[TOPIC_REACH] = {"reach", EVENT_NEWS, 20, "version"},
 };
 
