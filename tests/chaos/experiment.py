@@ -196,7 +196,7 @@ class Experiment:
         # These record their steps themselves, with hosts instead of ranks.
         recording = {"impair": self.half_broken.impair, "repair": self.half_broken.repair,
                      "stop-rank": self.half_broken.stop, "kill-rank": self.half_broken.kill,
-                     "kill": self.kill}
+                     "idle-rank": self.half_broken.idle, "kill": self.kill}
         if step.action in recording:
             recording[step.action](*step.arguments)
         else:

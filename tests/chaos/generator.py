@@ -350,6 +350,9 @@ class Generator:
         self.add("impair", ranks[0], impairment, *level)
         self.sleep(11, 16)
         if len(ranks) > 2 and self.chance(0.5):
+            # Some of these episodes then have no departed holder as an excuse.
+            if ranks[1] == 1:
+                self.add("idle-rank", 1)
             self.add(self.random.choice(["stop-rank", "kill-rank"]), ranks[1])
         self.sleep(*REPLACEMENT_SECONDS)
 

@@ -48,6 +48,8 @@ class HalfBrokenHost:
         self.ranking = []
         self.bad_host = None
         self.staller = None
+        self.idle_hosts = set()
+        self.attempting = {}  # by host: held during each attempt at a lock
         self.repaired = threading.Event()
 
     # --- clients ---
@@ -63,7 +65,9 @@ class HalfBrokenHost:
         client = LockClient(host, experiment.programs.rumor, experiment.recorder, random,
                             self.repaired, varies_lease=False)
         name = SHARED if host == self.bad_host else random.choice([host, SHARED])
-        client.hold(TRIAL_LOCK + name, 1, TIMEOUT_SECONDS, 0)
+        with self.attempting[host]:
+            if host not in self.idle_hosts:
+                client.hold(TRIAL_LOCK + name, 1, TIMEOUT_SECONDS, 0)
 
     def observe(self, host):
         if quorum := quorum_of(host):
@@ -80,6 +84,8 @@ class HalfBrokenHost:
             repaired.wait(random.uniform(0, 2 * pause_seconds))
 
     def start_clients(self):
+        self.idle_hosts = set()
+        self.attempting = {host: threading.Lock() for host in self.ranking}
         for host in self.ranking:
             delay = ONSET_SECONDS if host == self.bad_host else 0
             for pause, action in (0.5, self.observe), (0.5, self.write), (1.5, self.lock):
@@ -135,6 +141,11 @@ class HalfBrokenHost:
                                 level_of(impairment, level))
         self.experiment.recorder.record("lossy", hosts=sorted(lossy))
         self.start_clients()
+
+    def idle(self, rank):
+        host = self.ranking[rank - 1]
+        with self.attempting[host]:
+            self.idle_hosts.add(host)
 
     def stop(self, rank):
         self.experiment.perform("stop", self.cluster.stop, [self.ranking[rank - 1]])

@@ -48,7 +48,7 @@ LEVELS = {
 BEFORE_WIPE = {"hold", "partition"}
 
 # The only actions between `impair` and `repair`, so that no other fault is active.
-WHILE_IMPAIRED = {"stop-rank", "kill-rank", "sleep", "repair"}
+WHILE_IMPAIRED = {"idle-rank", "stop-rank", "kill-rank", "sleep", "repair"}
 
 
 def host_list(text):
@@ -114,6 +114,7 @@ ARGUMENT_TYPES = {
     "configure": [host_list, one_of(HOST_KINDS)],
     "forget": [host_list],
     "impair": [rank, one_of(sorted({*IMPAIRMENTS, *LEVELS})), int],
+    "idle-rank": [rank],
     "stop-rank": [rank],
     "kill-rank": [rank],
     "repair": [],
@@ -165,10 +166,11 @@ class Schedule:
             raise ValueError("impair must directly follow settle")
         if action == "repair":
             self.struck_ranks = []
-        elif action in ("impair", "stop-rank", "kill-rank"):
+        elif action in ("impair", "idle-rank", "stop-rank", "kill-rank"):
             if arguments[0] > len(self.states) or arguments[0] in self.struck_ranks:
                 raise ValueError(f"no healthy host has rank {arguments[0]}")
-            self.struck_ranks.append(arguments[0])
+            if action != "idle-rank":
+                self.struck_ranks.append(arguments[0])
 
     def add(self, action, *arguments):
         """Raises ValueError if the step is impossible or unsafe."""
