@@ -329,6 +329,7 @@ START_TEST(a_timeout_costs_no_lock_key_or_generic_watch)
 
 	int second = accept(fake.listener, nullptr, nullptr);
 
+	ck_assert_int_ge(second, 0);
 	ck_assert_int_gt(recv(second, request, sizeof(request) - 1, MSG_DONTWAIT), 0);
 	ck_assert_ptr_nonnull(strstr(request, "\"awaited\":true"));
 	ck_assert_int_eq(recv(second, request, sizeof(request), MSG_DONTWAIT), 0);
