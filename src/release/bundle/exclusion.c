@@ -10,27 +10,53 @@
 #include "cli/apply/file_name.h"
 #include "cli/args/report.h"
 
-/* Compares part by part, so that "**" can stand for any number of directories. */
+/* Compares the first parts, and whether more follow. */
 static bool
-matches_path(const char *glob, const char *path)
+matches_part(const char *glob, const char *path)
 {
 	int glob_len = (int)strcspn(glob, "/");
 	int len = (int)strcspn(path, "/");
-
-	if (strcmp(glob, "**") == 0)
-		return true;
-	if (glob_len == 2 && strncmp(glob, "**", 2) == 0)
-		return matches_path(glob + 3, path) ||
-		       (path[len] == '/' && matches_path(glob, path + len + 1));
-
 	char *glob_part = mem_format("%.*s", glob_len, glob);
 	char *part = mem_format("%.*s", len, path);
 	bool is_match = glob[glob_len] == path[len] && fnmatch(glob_part, part, 0) == 0;
 
 	free(glob_part);
 	free(part);
-	return is_match &&
-	       (path[len] == '\0' || matches_path(glob + glob_len + 1, path + len + 1));
+	return is_match;
+}
+
+/* Returns NULL after the last. */
+static const char *
+next_part(const char *path)
+{
+	const char *slash = strchr(path, '/');
+
+	return slash != nullptr ? slash + 1 : nullptr;
+}
+
+/* A part of two stars stands for any number of directories. After a mismatch, the last
+ * such part takes one more. */
+static bool
+matches_path(const char *glob, const char *path)
+{
+	const char *retry_glob = nullptr;
+	const char *retry_path = nullptr;
+
+	while (glob != nullptr && path != nullptr && strcmp(glob, "**") != 0) {
+		if (strncmp(glob, "**/", 3) == 0) {
+			retry_glob = glob = next_part(glob);
+			retry_path = path;
+		} else if (matches_part(glob, path)) {
+			glob = next_part(glob);
+			path = next_part(path);
+		} else if (retry_path != nullptr && next_part(retry_path) != nullptr) {
+			glob = retry_glob;
+			retry_path = path = next_part(retry_path);
+		} else {
+			return false;
+		}
+	}
+	return true;
 }
 
 /* As in gitignore(5): a final slash selects directories, and a pattern with any other
