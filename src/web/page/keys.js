@@ -11,10 +11,11 @@ const REQUEST_COUNT = 30;
 // Longer values are folded.
 const SHORT_LENGTH = 120;
 
-// A change is followed by others, and they are read together. Where reading takes long, it
-// is done at most a fifth of the time.
+// A change is followed by others, and they are read together. A slow read is followed by a
+// longer rest, which is limited, since the browser may just have been busy.
 const REFRESH_MS = 300;
 const REST_FACTOR = 4;
+const REST_MAX_MS = 2000;
 
 // A request may stall although the events arrive.
 const TIMEOUT_MS = 10000;
@@ -35,7 +36,7 @@ let prefix = prefixOfPage();
 let isLinked = prefix !== ''; // until the page has scrolled here
 let steps = 1;
 let reading = null; // an AbortController, or null when nothing is being read
-let tookMs = 0;
+let restEndMs = 0;
 let isOutdated = false;
 let timer = null;
 let hasValues = true;
@@ -237,7 +238,8 @@ async function read() {
 			: rows.length === 0 ? `No key begins with ${prefix}`
 			: hasValues ? '' : 'Values are hidden without rumor-web --values.');
 		failure = null;
-		tookMs = performance.now() - begunMs;
+		restEndMs = performance.now() +
+			Math.min(REST_FACTOR * (performance.now() - begunMs), REST_MAX_MS);
 	} catch (error) {
 		if (signal.aborted)
 			return;
@@ -252,7 +254,7 @@ async function read() {
 
 function refresh() {
 	if (isOutdated && reading === null && timer === null)
-		timer = setTimeout(read, Math.max(REFRESH_MS, REST_FACTOR * tookMs));
+		timer = setTimeout(read, Math.max(REFRESH_MS, restEndMs - performance.now()));
 }
 
 // --- the prefix ---
