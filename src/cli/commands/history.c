@@ -328,8 +328,7 @@ const struct command command_history = {
 	.text = "Each row has the time, the operation, the version, the writing host "
 		"if known, the user if the write was made on this host, and the key. "
 		"Rows are ordered by key, then from old to new. Only permanent shared "
-		"keys "
-		"have a history, and each host has its own. `rumor get --version` "
+		"keys have a history, and each host has its own. `rumor get --version` "
 		"prints an old value, and `rumor revert` restores it. The exit status "
 		"is 1 if there are no rows, unless --allow-empty is given.",
 	.options = options,
